@@ -11,6 +11,9 @@ namespace QuilActors.Cli.Apps;
 /// <param name="Build">A shell command, or null.</param>
 sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, string? Build)
 {
+    /// <summary>See <see cref="AppRoutes.Access"/>; null if app.conf decides.</summary>
+    public string? Access { get; init; }
+
     public static string FullPath(string path)
         => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Directory.GetCurrentDirectory()));
 
@@ -39,8 +42,21 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
         }
     }
 
-    /// <summary>Such an app takes all its settings from app.conf, so flags may only repeat them.</summary>
+    /// <summary>Such an app takes its settings from app.conf, so flags may only repeat them. They choose who may read
+    /// a site, unless the file does.</summary>
     public AppProject Accepting(DeployFlags flags)
+    {
+        if (Manifest.Main is null && AppConf.TextIn(Conf, AppConf.FileName, "http", "public") is null)
+        {
+            // A node of 0.6.0 reads only the file.
+            var conf = flags.IsPublic == true ? ConfText.With(Conf, ("http.public", "true")) : Conf;
+            return Repeating(flags with { IsPublic = null }) with
+            { Conf = conf, Access = SiteAccess.Of(flags.IsPublic) };
+        }
+        return Repeating(flags);
+    }
+
+    AppProject Repeating(DeployFlags flags)
     {
         const string AsProcess = "remove `main` from app.conf, and add a `process` section";
         (string Flag, string Hint)? conflict = flags switch
@@ -49,6 +65,9 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
             { HasDatabase: true } => ("--database", AsProcess),
             { Volumes: [_, ..] } => ("--volume", AsProcess),
             { With: [_, ..] } => ("--with", AsProcess),
+            { Method: not (BuildMethod.Auto or BuildMethod.Installed or BuildMethod.Site) }
+                => (BuildFlags.Build, AsProcess),
+            { Context: not (null or ".") } => (BuildFlags.Context, "remove the flag"),
             { Pulls: true } => ("--pull", "remove the flag"),
             { IsDryRun: true } => ("--dry-run", "try the app with `quil app dev`"),
             { Name: { } name } when name != Manifest.Name => ("--name", $"set `name = {name}` in app.conf"),

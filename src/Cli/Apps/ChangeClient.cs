@@ -6,13 +6,14 @@ namespace QuilActors.Cli.Apps;
 static class ChangeClient
 {
     public static async Task<AppChangeView> DeployAsync(
-        AdminClient admin, Stream zip, CancellationToken cancel, IReadOnlyList<string>? outbound = null)
+        AdminClient admin, Stream zip, CancellationToken cancel, IReadOnlyList<string>? outbound = null,
+        string? access = null)
     {
         zip.Position = 0;
         using var body = new StreamContent(zip) { Headers = { ContentType = new("application/zip") } };
         var route = AccessOptions.WordsOf(outbound)
             .Aggregate(AppRoutes.Deploy, static (all, word) => all.With(AppRoutes.Outbound, word));
-        return await admin.UploadAsync(route, body, cancel);
+        return await admin.UploadAsync(access is null ? route : route.With(AppRoutes.Access, access), body, cancel);
     }
 
     /// <summary>Waits for the rollout of a change that was requested with <see cref="AppRoutes.Detach"/>.</summary>
@@ -35,7 +36,7 @@ static class ChangeClient
     {
         var isStack = manifest?.Process?.Stack is not null;
         var hasUrl = manifest is not { Process: { IsCompose: true, HasWeb: false }, Site: null };
-        var remedy = change.Rollout is null ? "app.conf has `http.public = true`"
+        var remedy = change.Rollout is null && manifest is null ? "app.conf has `http.public = true`"
             : $"you deploy with {context.Advice.Flag(BuildFlags.Public)}";
         change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy, isStack);
         Report(context, parsed, change, $"{change.Name}, version {change.Version},", hasUrl ? change.Url : null);

@@ -35,6 +35,10 @@ static class DeployVerb
         var image = new Option<string?>("--image")
         { Description = "a registry's image, a Dockerfile, or an archive", HelpName = "image" };
         var noBuild = new Option<bool>("--no-build") { Description = "deploy the folder without building it" };
+        var method = new Option<BuildMethod>(BuildFlags.Build)
+        { Description = "dockerfile, installed (runtime), official (image), site or auto", HelpName = "method" };
+        var seen = new Option<string?>(BuildFlags.Context)
+        { Description = "what a Dockerfile or a workspace's package sees", HelpName = "folder" };
         var pull = new Option<bool>("--pull") { Description = "look up the tags of the services' images again" };
         var force = new Option<bool>("--force") { Description = "even if a service may start without its data" };
         var reset = new Option<bool>(KeptFlags.ResetOption) { Description = "Compose: drop the last deploy's flags" };
@@ -45,7 +49,7 @@ static class DeployVerb
         Symbol[] all =
         [
             folder, name, .. access.All, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset, remote, local,
+            showSecrets, reset, remote, local, method, seen,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -57,6 +61,8 @@ static class DeployVerb
                 Pulls = parsed.GetValue(pull),
                 IsForced = parsed.GetValue(force),
                 IsDryRun = parsed.GetValue(dryRun),
+                Method = parsed.GetValue(method),
+                Context = parsed.GetValue(seen),
                 Outbound = chosen.Outbound,
                 IsOpenByDefault = context.Environment(OutboundChoice.OpenVariable) is [_, ..],
                 Advice = context.Advice,
@@ -148,7 +154,8 @@ static class DeployVerb
         if (!flags.SkipsBuild)
             await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-        var change = await ChangeClient.DeployAsync(admin, zip, cancel, flags.Outbound);
-        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true);
+        var change = await ChangeClient.DeployAsync(admin, zip, cancel, flags.Outbound, project.Access);
+        await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true,
+            project.Access is null ? null : project.Manifest);
     }
 }

@@ -19,8 +19,26 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
     /// <returns>A change for <see cref="ChangeClient.FollowAsync"/>.</returns>
     public async Task<AppChangeView> BeginAsync(BuildFolder folder, CancellationToken cancel)
     {
+        try
+        {
+            return await AttemptAsync(folder, cancel);
+        }
+        catch (CliException e) when (e.Code == BuildShell.Failed && plan.Retry is { } retry
+            && retry.IsPromising(PackageFolders(folder)))
+        {
+            Log($"{retry.UnmetPackage(PackageFolders(folder)) ?? "the member's runtime may not fit the project"}, "
+                + "so the build starts again in an image");
+            plan = retry.Load();
+            return await AttemptAsync(folder, cancel);
+        }
+    }
+
+    async Task<AppChangeView> AttemptAsync(BuildFolder folder, CancellationToken cancel)
+    {
         var printer = new PlanPrinter(context, parsed);
         printer.SayRemarks(plan);
+        if (Project.Recipe.IsSite)
+            return await DeploySiteAsync(folder, cancel);
         // A build can take minutes, so what the network would refuse is found first.
         var check = await CheckDraftAsync(cancel);
         if (Project.Flags.Outbound is not null && check.TakesOutbound != true)
@@ -37,6 +55,36 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
                 + "with the app, set `vars.PIP_IGNORE_INSTALLED = 1` in app.conf");
         return await UploadAsync(build, folder, stack, check.Missing, cancel);
     }
+
+    async Task<AppChangeView> DeploySiteAsync(BuildFolder folder, CancellationToken cancel)
+    {
+        var site = new SiteProject(Project, Log);
+        // A build can take minutes, so the settings are checked first.
+        site.Describe(Project.Source, ".", fallback: null);
+        using var images = new StackBuilder(() => new(context.Environment, platform: null, Log), folder, Log);
+        var built = await ExplainAsync(() => BuilderFor(folder, images, [], cancel).BuildSiteAsync(cancel));
+        var project = site.Find(built);
+        await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
+        return await ChangeClient.DeployAsync(admin, zip, cancel, Project.Flags.Outbound, project.Access);
+    }
+
+    ProcessBuilder BuilderFor(
+        BuildFolder folder, StackBuilder images, List<StackService> addOns, CancellationToken cancel)
+        => new(Project, folder, Log)
+        {
+            Exports = addOns.SelectMany(static one => one.Exports).ToDictionary(),
+            Import = source => images.ImportAsync(source, Project.Draft.Name, cancel),
+            // A framework may build with an old runtime, and then fail its requests.
+            OnInstalled = () =>
+            {
+                if (plan.Retry?.UnmetPackage(PackageFolders(folder)) is { } unmet)
+                    throw new CliException(ExitCode.Failed, BuildShell.Failed, unmet);
+            },
+            StoredNames = context.Environment("QUIL_BUILD_VARIABLES")?.Split(',') ?? [],
+        };
+
+    SourceFolder[] PackageFolders(BuildFolder folder)
+        => [folder.Copy.Folder(Project.Recipe.PathOf(Project.Source)), folder.Copy];
 
     static CliException NodeLacks(string feature) => new(ExitCode.Failed, IVolumeFiles.Unsupported,
         $"this node's version has no {feature}", "upgrade all members, then run `quil upgrade finish`");
@@ -84,16 +132,11 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         return check;
     }
 
-    async Task<ProcessBuild> BuildAsync(
-        BuildFolder folder, StackBuilder stack, AppCheckView check, CancellationToken cancel)
-    {
-        try
+    Task<ProcessBuild> BuildAsync(BuildFolder folder, StackBuilder stack, AppCheckView check, CancellationToken cancel)
+        => ExplainAsync(async () =>
         {
             var addOns = AddOnsOf(check);
-            var builder = new ProcessBuilder(Project, folder, Log)
-            {
-                Exports = addOns.SelectMany(static one => one.Exports).ToDictionary(),
-            };
+            var builder = BuilderFor(folder, stack, addOns, cancel);
             var image = plan.Image
                 ?? (check.ImportsArchive && Project.Flags.Image is { } path ? new ImageSource.Archive(path) : null);
             if (image is not null || plan.Compose is not null)
@@ -105,11 +148,19 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
                 : await builder.BuildAsync(check.HasDatabase, cancel);
             var pulled = addOns.Where((_, index) => Project.Flags.Pulls || !check.AddOns![index].IsStored);
             return await stack.AddServicesAsync(build, pulled.Select(PlannedService.Of), cancel);
+        });
+
+    async Task<T> ExplainAsync<T>(Func<Task<T>> build)
+    {
+        try
+        {
+            return await build();
         }
         catch (CliException e) when (e is { Code: BuildShell.Failed, Hint: { } hint } && context.IsInBuild)
         {
             throw new CliException(e.ExitCode, e.Code, e.Message,
-                $"on each member, {hint}, as with `apt install nodejs npm`; or deploy a Dockerfile with --image");
+                Project.Recipe.UsesImage || plan.Image is not null ? hint
+                    : $"on each member, {hint}; or deploy with {context.Advice.Flag(BuildFlags.Build, "official")}");
         }
         catch (CliException e) when (e.Code == BuildShell.Failed && parsed.GetValue(context.Options.Quiet))
         {
@@ -132,6 +183,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
     void Log(string line)
     {
         context.Say(parsed, line);
+        plan.Retry?.OnOutput(line);
         _lastLines.Enqueue(line);
         if (_lastLines.Count > LinesKept)
             _lastLines.Dequeue();
@@ -145,7 +197,8 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         body.Add(JsonContent.Create(build, AppProcessRoutes.Check.Request), AppProcessRoutes.BuildPart);
         if (Project.Manifest.Site?.Folder is not null)
         {
-            var root = Project.Flags.Image is null && plan.Compose is null ? folder.Copy.Root : Project.Source.Root;
+            var root = Project.Flags.Image is null && plan.Compose is null
+                ? folder.Copy.Folder(Project.Recipe.PathOf(Project.Source)).Root : Project.Source.Root;
             var site = await AppPacker.PackAsync(new(root, [], Project.Manifest, null), context.Complain, cancel);
             body.Add(new StreamContent(site), AppProcessRoutes.SitePart);
         }

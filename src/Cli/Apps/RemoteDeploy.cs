@@ -14,6 +14,12 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
     {
         if (compose.AllowedPaths is [_, ..] || flags.IsDryRun)
             throw new CliException(ExitCode.Usage, "Usage", "--remote takes neither --allow-path nor --dry-run");
+        if (!_isCompose && flags.Image is null && new ProjectSurvey(_source, flags).NeedsWorkspace)
+        {
+            throw new CliException(ExitCode.Usage, "Usage",
+                $"--remote would upload {_source.Root} without its workspace",
+                "choose the package with `quil app source NAME --path FOLDER`, and deploy the root with that --name");
+        }
         using var admin = context.Admin(parsed);
         var (name, words) = (flags.Name ?? FindName(), Words(resetsFlags));
         await SendVariablesAsync(admin, name, cancel);
@@ -53,7 +59,8 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
             .. Each(BuildFlags.Image, flags.Image is null || IsPulled ? flags.Image : Relative(flags.Image)),
             .. Each("--volume", flags.Volumes ?? []), .. Each("--with", flags.With), .. Each("--web", compose.Web),
             .. Each("--file", DeployPlan.FilesOf(path, compose).Select(Relative)),
-            .. Each("--profile", compose.Profiles),
+            .. Each("--profile", compose.Profiles), .. Each(BuildFlags.Context, flags.Context),
+            .. Each(BuildFlags.Build, flags.Method == BuildMethod.Auto ? null : $"{flags.Method}".ToLowerInvariant()),
             .. Each(BuildFlags.Outbound, AccessOptions.WordsOf(flags.Outbound)),
         ];
     }

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Routes;
 
@@ -17,6 +18,10 @@ static class AppRoutes
     public static readonly FlagParameter Detach = new(
         "detach", "For a process app, responds with `rollout` instead of waiting for the new instances.");
 
+    public static readonly RouteParameter Access = new(
+        "access", "For a static site, replaces `http.public`. `kept` repeats the last choice, or else is private.")
+    { Values = [SiteAccess.Public, SiteAccess.Private, SiteAccess.Kept] };
+
     public static readonly RouteParameter Secret = new("name", "The secret's name.");
 
     public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
@@ -30,7 +35,7 @@ static class AppRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [Outbound],
+        Parameters = [Outbound, Access],
         Accepts = ["application/zip"],
         IsLongRunning = true,
         Remark = "The archive has `app.conf` at its root. The node does not run `build`.",

@@ -75,7 +75,7 @@ public sealed class ProcessProjectTests : ProjectFolderTest
 
     [Theory]
     [InlineData("main = index.js")]
-    [InlineData("site.folder = public")]
+    [InlineData("site.folder = public, http.public = false")]
     public void A_Wasm_app_or_a_site_keeps_its_meaning(string settings)
     {
         Write($"app.conf|name = shop\n{settings}", "Procfile|not valid", Package);

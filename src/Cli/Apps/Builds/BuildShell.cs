@@ -24,6 +24,9 @@ sealed class BuildShell(string folder, Action<string> say)
     /// installed. Version 0.4.0 ignored those files, so its apps may rely on the nodes' packages.</summary>
     public bool MayUseNodesPackages { get; init; }
 
+    /// <summary>Is called between the steps of a <see cref="NodeBuild"/>, and may end it with an exception.</summary>
+    public Action? OnInstalled { get; init; }
+
     public void Say(string line) => say(line);
 
     /// <summary>Whether the developer has the project's own tool. If not, it warns.</summary>

@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Folders with one .NET project, or with a solution that has one web project.</summary>
-sealed class DotnetToolchain(SourceFolder source) : Toolchain
+sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
 {
     const string RuntimeConfig = ".runtimeconfig.json", Published = "../published", HerokuOutput = "bin/publish";
 
@@ -23,6 +24,20 @@ sealed class DotnetToolchain(SourceFolder source) : Toolchain
     // Otherwise redirects and cookies would use the scheme between the node and the app.
     public override Dictionary<string, string> Defaults => new() { ["ASPNETCORE_FORWARDEDHEADERS_ENABLED"] = "true" };
 
+    public override string Title => ".NET";
+
+    public override string Tool => "dotnet";
+
+    public override VersionDemand? Demand => Framework is { } release ? new(Project!, $">={release}") : null;
+
+    public override string Tag => Framework ?? "10.0";
+
+    public override string Image => $"mcr.microsoft.com/dotnet/sdk:{Tag}";
+
+    string? Framework => Project is not null && TargetFramework().Match(
+        source.Read(Project) + source.Read("Directory.Build.props")) is { Success: true } match
+        ? $"{match.Groups[1]}" : null;
+
     string? Project => _projects is [var only] ? only
         : _projects.FindAll(file => source.Read(file).Contains("Microsoft.NET.Sdk.Web", StringComparison.Ordinal))
             is [var web] ? web : null;
@@ -36,6 +51,35 @@ sealed class DotnetToolchain(SourceFolder source) : Toolchain
     string? Assembly => source.Find($"*{RuntimeConfig}") is [var config] ? config[..^RuntimeConfig.Length]
         : Path.GetFileNameWithoutExtension(Project);
 
+    /// <summary>Where the published files go. ASP.NET looks for wwwroot and its settings in the working directory.
+    /// </summary>
+    string Output => Procfile.Read(source).Web?.Contains(HerokuOutput, StringComparison.Ordinal) == true
+        ? Path.Combine(Path.GetDirectoryName(Project)!, HerokuOutput) : ".";
+
+    [GeneratedRegex(@"<TargetFramework>\s*net([0-9]{1,2}\.0)")]
+    private static partial Regex TargetFramework();
+
+    public override bool IsInstalled(LocalTools tools, bool builds) => tools.PathOf(Tool) is { } program
+        && (!builds || !Matches || Directory.Exists(Path.Join(Path.GetDirectoryName(program), "sdk"))
+            || tools.VersionOf(Tool) is not null);
+
+    /// <summary>The web command is derived before the build, so a renamed assembly also gets the project's name.
+    /// </summary>
+    public override ImageSteps StepsInImage()
+    {
+        var (output, name) = (ShellWord.Quote(Output.Replace('\\', '/')), ShellWord.Quote(Assembly!));
+        return new(
+            $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} -p:UseAppHost=false",
+            $"rm -rf {string.Join(' ', OutputFolders.Select(ShellWord.Quote))}",
+            $"mkdir -p {output} && cp -R {Published}/. {output}",
+            $"cd {output} && for file in *{RuntimeConfig}; do "
+                + $"[ -e {name}.dll ] || ln -s \"$(basename \"$file\" {RuntimeConfig}).dll\" {name}.dll; done")
+        {
+            Variables = { ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1" },
+            RunsIn = $"mcr.microsoft.com/dotnet/aspnet:{Tag}",
+        };
+    }
+
     public override StartCommand FindCommand()
         => new($"dotnet {ShellWord.Quote($"{Assembly}.dll")}", $"{Assembly}.dll");
 
@@ -45,9 +89,7 @@ sealed class DotnetToolchain(SourceFolder source) : Toolchain
             $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} --disable-build-servers", cancel);
         foreach (var folder in OutputFolders.Select(source.PathOf).Where(Directory.Exists))
             Directory.Delete(folder, recursive: true);
-        // ASP.NET looks for wwwroot and its settings in the working directory.
-        var output = Procfile.Read(source).Web?.Contains(HerokuOutput, StringComparison.Ordinal) == true
-            ? source.PathOf(Path.Combine(Path.GetDirectoryName(Project)!, HerokuOutput)) : source.Root;
+        var output = source.Folder(Output).Root;
         Directory.CreateDirectory(output);
         foreach (var entry in new SourceFolder(source.PathOf(Published)).Walk(static _ => false))
         {

@@ -10,6 +10,20 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
 
     public override bool Matches => source.Has("go.mod");
 
+    public override string Title => "Go";
+
+    public override string Tool => "go";
+
+    public override VersionDemand? Demand
+        => VersionDemand.Of("go.mod", $">={Release().Match(source.Read("go.mod")).Groups[1]}");
+
+    public override string Tag => VersionDemand.NumberIn($"{Demand?.Range}") is [1, var minor, ..] ? $"1.{minor}" : "1";
+
+    public override string Image => $"golang:{Tag}";
+
+    [GeneratedRegex(@"^go\s+([\d.]+)", RegexOptions.Multiline)]
+    private static partial Regex Release();
+
     /// <summary>The last element of the module's path, without a major version.</summary>
     [GeneratedRegex("""^\s*module\s+"?(\S*?/)??(?<name>[^\s/"]+)(/v\d+)?"?(\s|$)""", RegexOptions.Multiline)]
     private static partial Regex Module();
@@ -30,8 +44,7 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
     {
         var packages = FindPackages();
         shell.Variables["GOOS"] = "linux";
-        var targets = string.Join(' ', packages.Select(ShellWord.Quote).DefaultIfEmpty("./..."));
-        await shell.RunAsync($"go build -trimpath -o bin/ {targets}", cancel);
+        await shell.RunAsync(BuildCommand(packages), cancel);
         // Procfiles name the program as bin/NAME or as ./NAME, where a stale one may lie.
         foreach (var name in packages.Select(NameOf).Where(name => !Directory.Exists(source.PathOf(name))))
         {
@@ -39,6 +52,16 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
             File.CreateSymbolicLink(source.PathOf(name), $"bin/{name}");
         }
     }
+
+    public override ImageSteps StepsInImage() => new(
+    [
+        BuildCommand(FindPackages()),
+        .. FindPackages().Select(NameOf).Where(name => !Directory.Exists(source.PathOf(name)))
+            .Select(ShellWord.Quote).Select(static name => $"ln -sf bin/{name} {name}"),
+    ]);
+
+    static string BuildCommand(List<string> packages)
+        => $"go build -trimpath -o bin/ {string.Join(' ', packages.Select(ShellWord.Quote).DefaultIfEmpty("./..."))}";
 
     List<string> FindPackages() =>
     [

@@ -8,7 +8,26 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
 {
     public const string Manifest = "package.json", Modules = "node_modules";
 
-    public override bool Matches => source.Has(Manifest);
+    public const int DefaultRelease = 24;
+
+    static readonly string[] VersionFiles = [".nvmrc", ".node-version"];
+
+    /// <summary>Replaces the standard steps; null for none.</summary>
+    public NodeBuild? Build { get; init; }
+
+    public override bool Matches => Build is not null || source.Has(Manifest);
+
+    public override string Title => "Node.js";
+
+    public override string Tool => "node";
+
+    /// <summary>A package's own demand precedes that of its workspace.</summary>
+    public override VersionDemand? Demand
+        => (Build is null ? null : DemandIn(Build.Package.Folder)) ?? DemandIn(source);
+
+    public override string Tag => VersionDemand.TagFor(Demand, $"{DefaultRelease}", "22", "20", "18", "16", "26");
+
+    public override string Image => $"node:{Tag}";
 
     public override string Runtime => InstalledRuntime.Node;
 
@@ -30,15 +49,15 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
     /// <summary>Such as <c>pnpm@9.1.0</c>.</summary>
     string DeclaredManager => Read(static root => root.TryGetProperty("packageManager", out var one) ? $"{one}" : "")!;
 
-    string Manager => DeclaredManager.Split('@')[0] switch
+    public override string? Manager => Build is not null ? null : DeclaredManager.Split('@')[0] switch
     {
-        var declared and ("npm" or "pnpm" or "yarn") => declared,
-        _ when HasNpmLock => "npm",
+        var declared and ("pnpm" or "yarn") => declared,
+        var other when other == "npm" || HasNpmLock => null,
         _ when source.Has("pnpm-lock.yaml") || source.Has("pnpm-workspace.yaml") => "pnpm",
-        _ => source.Has("yarn.lock") ? "yarn" : "npm",
+        _ => source.Has("yarn.lock") ? "yarn" : null,
     };
 
-    bool IsModernYarn => DeclaredManager.Split('@', '.') is ["yarn", not "1", ..]
+    public bool IsModernYarn => DeclaredManager.Split('@', '.') is ["yarn", not "1", ..]
         || source.Read("yarn.lock").Contains("__metadata:", StringComparison.Ordinal);
 
     // Without a start script, npm runs server.js.
@@ -46,9 +65,30 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
         => (Script("start") ?? (source.Has("server.js") ? "node server.js" : null)) is { } script
             ? new("npm start", "npm start", "npm run start", script) : null;
 
+    public override bool IsInstalled(LocalTools tools, bool builds)
+        => tools.Has(Tool) && (!builds || !Matches || tools.Has(Manager ?? "npm")
+            || (tools.Has("npm") && !(Manager is not null && NodeFrameworks.StartsThroughManager(new(source)))));
+
+    public override ImageSteps StepsInImage()
+    {
+        var build = Build ?? new(new(source));
+        var fetch = build.ManagerPackage is null ? [] : new[] { build.FetchCommand(OfficialImage.Tools) };
+        return new([.. fetch, .. build.Commands()])
+        {
+            Variables = build.Variables(),
+            Lasting = build.Manager == "yarn" ? new() { ["YARN_NODE_LINKER"] = "node-modules" } : [],
+            KeepsTools = fetch is [_],
+        };
+    }
+
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
-        var manager = Manager != "npm" && await HasManagerAsync(shell, cancel) ? Manager : "npm";
+        if (Build is not null)
+        {
+            await RunAsync(Build, shell, cancel);
+            return;
+        }
+        var manager = Manager is not null && await HasManagerAsync(shell, cancel) ? Manager : "npm";
         if (manager == "npm" && !HasNpmLock && Array.Find(["bun.lock", "bun.lockb"], source.Has) is { } foreign)
             shell.Say($"npm ignores {foreign}; to use another package manager, set `build` in app.conf");
         shell.Variables.TryAdd("NODE_ENV", "production");
@@ -63,10 +103,43 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
 
     public override bool IsDependency(string name) => name == Modules;
 
+    static VersionDemand? DemandIn(SourceFolder folder)
+        => VersionFiles.Select(file => VersionDemand.Pinned(file, NumberOf(folder.Read(file)), parts: 1))
+            .FirstOrDefault(static one => one is not null) ?? PinnedByTools(folder, "node", parts: 1)
+            ?? VersionDemand.Of($"engines in {Manifest}", new PackageJson(folder).Text("engines", "node"));
+
+    static string NumberOf(string release) => release.Trim().ToLowerInvariant() switch
+    {
+        "lts/hydrogen" => "18",
+        "lts/iron" => "20",
+        "lts/jod" => "22",
+        "lts/krypton" => "24",
+        var other => other,
+    };
+
+    async Task RunAsync(NodeBuild build, BuildShell shell, CancellationToken cancel)
+    {
+        foreach (var (name, value) in build.Variables())
+            shell.Variables.TryAdd(name, value);
+        var path = shell.Variables.GetValueOrDefault("PATH") ?? Sandbox.Programs.SearchPath;
+        // An installed Yarn is usually the first one, which cannot stand in for its successors.
+        if (build.ManagerPackage is { } package && (package[0] == '@' || !new LocalTools(path).Has(build.Manager)))
+        {
+            await shell.RunAsync(build.FetchCommand("../tools"), cancel);
+            var folder = source.Folder(OperatingSystem.IsWindows() ? "../tools" : "../tools/bin");
+            shell.Variables["PATH"] = $"{folder.Root}{Path.PathSeparator}{path}";
+        }
+        foreach (var command in build.Installation())
+            await shell.RunAsync(command, cancel);
+        shell.OnInstalled?.Invoke();
+        foreach (var command in build.Compilation())
+            await shell.RunAsync(command, cancel);
+    }
+
     async Task<bool> HasManagerAsync(BuildShell shell, CancellationToken cancel)
     {
         const string Otherwise = "npm installs without its lock file";
-        if (!shell.Has(Manager, Otherwise))
+        if (!shell.Has(Manager!, Otherwise))
             return false;
         if (Manager != "yarn" || !IsModernYarn)
             return true;
@@ -105,7 +178,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
     {
         try
         {
-            using var package = JsonDocument.Parse(Matches ? source.Read(Manifest) : "{}");
+            using var package = JsonDocument.Parse(source.Has(Manifest) ? source.Read(Manifest) : "{}");
             return find(package.RootElement);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

@@ -4,12 +4,24 @@ namespace QuilActors.Cli.Apps;
 sealed class PhpToolchain(SourceFolder source) : Toolchain
 {
     const string Manifest = "composer.json", Packages = "vendor", Credentials = "auth.json";
+    const string Install = "composer install --no-dev --no-interaction --no-progress --optimize-autoloader";
 
     public override bool Matches => source.Has(Manifest) || DocumentRoot is not null;
 
     public override bool MayBeTooling => true;
 
     public override string[] Programs => ["php"];
+
+    public override string Title => "PHP";
+
+    public override string Tool => "php";
+
+    public override VersionDemand? Demand
+        => VersionDemand.Of(Manifest, new PackageJson(source, Manifest).Text("require", "php"));
+
+    public override string Tag => VersionDemand.TagFor(Demand, "8.4", "8.3", "8.2", "8.1", "8.5", "8.0", "7.4");
+
+    public override string Image => $"php:{Tag}-cli";
 
     string? DocumentRoot => Array.Find(["public", "web", "."], folder => source.Has($"{folder}/index.php"));
 
@@ -21,7 +33,6 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
-        const string Install = "composer install --no-dev --no-interaction --no-progress --optimize-autoloader";
         const string Otherwise = $"{Packages} is deployed as it is";
         if (!source.Has(Manifest) || !shell.Has("composer", Otherwise))
             return;
@@ -33,6 +44,14 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
         else
             await shell.RunAsync(Install, cancel);
     }
+
+    /// <summary>The image has no program that unpacks Composer's downloads.</summary>
+    public override ImageSteps StepsInImage() => !source.Has(Manifest) ? new()
+        : new("command -v unzip || (apt-get update && apt-get install -y unzip)", Install, $"rm -f {Credentials}")
+        {
+            Preparation = $"COPY --from={OfficialImage.FullName("composer:2")} /usr/bin/composer /usr/bin/composer",
+            Variables = { ["COMPOSER_ALLOW_SUPERUSER"] = "1" },
+        };
 
     public override void Relocate(string builtAt, bool hasDatabase, Action<string> say)
     {

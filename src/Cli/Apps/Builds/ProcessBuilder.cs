@@ -13,7 +13,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     static readonly IgnoreRules BuildOnly = new(
     [
         ".npmrc", ".yarnrc.yml", ".netrc", "[Nn]u[Gg]et.[Cc]onfig",
-        "/node_modules/.cache/", "/.next/cache/", "/.next/trace*",
+        "/node_modules/.cache/", "/.next/cache/", "/.next/trace*", "/*/*/.next/cache/",
         // These have the time of the build.
         "/node_modules/.modules.yaml", "/node_modules/.pnpm-workspace-state*",
     ]);
@@ -24,17 +24,58 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     [GeneratedRegex(@"[\w.-]+")]
     private static partial Regex Word();
 
+    /// <summary>Builds a Dockerfile, for a project that uses an official image.</summary>
+    public Func<ImageSource, Task<ImportedImage>>? Import { get; init; }
+
+    /// <inheritdoc cref="BuildShell.OnInstalled"/>
+    public Action? OnInstalled { get; init; }
+
+    /// <summary>The names of the stored variables that build steps get.</summary>
+    public IReadOnlyList<string> StoredNames { get; init; } = [];
+
+    /// <summary>The toolchains whose runtimes the build or the app needs.</summary>
+    public static List<Toolchain> Required(ProcessProject project)
+    {
+        var (all, process) = (project.Recipe.ToolchainsIn(project.Root), project.Manifest.Process!);
+        if (project.Recipe.IsSite)
+            return [.. all.Where(static one => one.Matches)];
+        var (words, needed) = (WordsOf(process, project.Build ?? ""), Needed(all, process));
+        var built = project.Build is null ? Matching(all, process) : [];
+        return [.. all.Where(one => needed.Contains(one) || (built.Contains(one) && !one.MayBeTooling)
+            || (one.Matches && (words.Overlaps(one.Programs) || words.Contains(one.Tool))))];
+    }
+
+    /// <summary>Builds a site, and returns the app's folder with the result.</summary>
+    public Task<SourceFolder> BuildSiteAsync(CancellationToken cancel) => GuardAsync(async () =>
+    {
+        folder.CopyFrom(project.Root, project.Ignored(), say, cancel);
+        var built = folder.Copy;
+        if (project.Recipe.UsesImage)
+        {
+            built = new(folder.PathOf("site"));
+            FileTree.Delete(built.Root);
+            SiteOutput.Unpack(await BuildImageAsync(hasDatabase: false), built);
+        }
+        else if (!project.Flags.SkipsBuild)
+            await RunStepsAsync([.. project.Recipe.ToolchainsIn(built).Where(one => one.Matches)], false, cancel);
+        return built.Folder(project.Recipe.PathOf(project.Source));
+    });
+
     /// <param name="hasDatabase">Also true if an earlier deploy asked for one.</param>
     /// <returns>The paths of its archives are names within the build folder.</returns>
-    public async Task<ProcessBuild> BuildAsync(bool hasDatabase, CancellationToken cancel)
+    public Task<ProcessBuild> BuildAsync(bool hasDatabase, CancellationToken cancel)
+        => GuardAsync(async () => project.Draft with
+        {
+            Process = project.Flags.Image is { } image ? PackImage(image, cancel)
+                : project.Recipe.UsesImage ? await BuildInImageAsync(hasDatabase, cancel)
+                : await BuildSourceAsync(hasDatabase, cancel),
+        });
+
+    async Task<T> GuardAsync<T>(Func<Task<T>> build)
     {
         try
         {
-            return project.Draft with
-            {
-                Process = project.Flags.Image is { } image
-                    ? PackImage(image, cancel) : await BuildSourceAsync(hasDatabase, cancel),
-            };
+            return await build();
         }
         catch (Refusal invalid)
         {
@@ -93,7 +134,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     async Task<AppProcess> BuildSourceAsync(bool hasDatabase, CancellationToken cancel)
     {
         CopySource(cancel);
-        var toolchains = Toolchain.All(folder.Copy);
+        var toolchains = project.Recipe.ToolchainsIn(folder.Copy);
         var matching = Matching(toolchains, project.Manifest.Process!);
         if (project is { Build: null, Flags.SkipsBuild: false })
         {
@@ -107,20 +148,67 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
         var process = WithCommands(matching, hasDatabase);
         var needed = Needed(toolchains, process);
-        ManagerShims.Add(folder.Copy, WordsOf(process, folder.Copy.Read(NodeToolchain.Manifest)).Contains);
-        var defaults = needed.Concat(matching.Where(static one => one.Runtime is null))
-            .SelectMany(static one => one.Defaults).ToDictionary();
-        if (hasDatabase && DatabaseScheme(toolchains, process) is { } scheme)
-            defaults["DATABASE_URL"] = $"{scheme}{ProcessSpec.DataPath}/app.db";
+        AddShims(process);
+        var defaults = DefaultsOf(toolchains, process, hasDatabase);
         var local = needed.Count == 0 ? [] : (await MachineRuntimes.FindAsync(cancel)).Installed;
         var runtimes = needed.ConvertAll(toolchain => toolchain.Requirement(
             local.FirstOrDefault(one => one.Name == toolchain.Runtime) ?? new(toolchain.Runtime!, "", [])));
         return Pack(process with { Defaults = defaults, Runtimes = runtimes }, toolchains, cancel);
     }
 
+    /// <summary>The image runs like an app from source: as one user, beside its workers and its services.</summary>
+    async Task<AppProcess> BuildInImageAsync(bool hasDatabase, CancellationToken cancel)
+    {
+        CopySource(cancel);
+        var toolchains = project.Recipe.ToolchainsIn(folder.Copy);
+        var process = WithCommands(Matching(toolchains, project.Manifest.Process!), hasDatabase);
+        foreach (var python in toolchains.OfType<PythonToolchain>())
+            python.Relocate(ProcessSpec.AppPath, hasDatabase, say);
+        AddShims(process);
+        EntryPrograms.Repair(folder.Copy.Walk(static _ => false), CommandsOf(process), say);
+        var image = await BuildImageAsync(hasDatabase);
+        return process with
+        {
+            Defaults = DefaultsOf(toolchains, process, hasDatabase),
+            Image = image.Config with { HasOwners = null, User = null, Ports = null, Volumes = null, Health = null },
+            Archives = image.Archives,
+        };
+    }
+
+    Task<ImportedImage> BuildImageAsync(bool hasDatabase)
+    {
+        // An earlier build may have left the first two. The others are for the project's own Dockerfile.
+        string[] unwanted = [NodeToolchain.Modules, PythonToolchain.Venv, ".dockerignore", ".containerignore"];
+        foreach (var name in unwanted)
+        {
+            var path = folder.Copy.PathOf(name);
+            if (new DirectoryInfo(path) is { Exists: true, LinkTarget: null })
+                Directory.Delete(path, recursive: true);
+            else
+                File.Delete(path);
+        }
+        var toolchains = OfficialImage.Check(project, Required(project));
+        var variables = VariablesOf([.. toolchains], hasDatabase ? "/tmp/scratch.db" : null);
+        var text = OfficialImage.Dockerfile(project, toolchains, [.. variables.Keys.Union(StoredNames)]);
+        return Import!(new ImageSource.Build(folder.Copy.Root) { Inline = text, Args = variables });
+    }
+
+    void AddShims(AppProcess process) => ManagerShims.Add(folder.Copy, WordsOf(
+        process, folder.Copy.Folder(project.Recipe.PathOf(project.Source)).Read(NodeToolchain.Manifest)).Contains);
+
+    Dictionary<string, string> DefaultsOf(Toolchain[] toolchains, AppProcess process, bool hasDatabase)
+    {
+        var native = Matching(toolchains, process).Where(static one => one.Runtime is null);
+        var defaults = Needed(toolchains, process).Concat(native).SelectMany(static one => one.Defaults)
+            .Concat(project.Recipe.Kind?.Variables ?? new Dictionary<string, string>()).ToDictionary();
+        if (hasDatabase && DatabaseScheme(toolchains, process) is { } scheme)
+            defaults["DATABASE_URL"] = $"{scheme}{ProcessSpec.DataPath}/app.db";
+        return defaults;
+    }
+
     void CopySource(CancellationToken cancel)
     {
-        var (source, rules) = (project.Source, project.Ignored());
+        var (source, rules) = (project.Root, project.Ignored());
         if (source.Has(".env") && rules.Omits(".env", isFolder: false))
             say($".env is not deployed; set its values with `quil app secret set {project.Draft.Name} NAME`");
         folder.CopyFrom(source, rules, say, cancel);
@@ -129,22 +217,31 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
     {
         var starter = project.IsDetected ? Array.Find(toolchains, static one => one.FindCommand() is not null) : null;
-        var shell = new BuildShell(folder.Copy.Root, say) { MayUseNodesPackages = starter?.MayBeTooling != true };
-        foreach (var (name, value) in project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")))
+        var shell = new BuildShell(folder.Copy.Root, say)
+        { MayUseNodesPackages = starter?.MayBeTooling != true, OnInstalled = OnInstalled };
+        foreach (var (name, value) in VariablesOf(toolchains, hasDatabase ? folder.PathOf("scratch.db") : null))
             shell.Variables[name] = value;
-        // Some builds load the app's settings, which then need a database, but must not reach the real one.
-        foreach (var (name, url) in Exports)
-            shell.Variables[name] = url.Replace(AppStack.Password, "unknown", StringComparison.Ordinal);
-        if (hasDatabase)
-        {
-            var scheme = DatabaseScheme(toolchains, project.Manifest.Process!) ?? "sqlite:///";
-            var scratch = shell.Variables["DATABASE_PATH"] = folder.PathOf("scratch.db");
-            shell.Variables["DATABASE_URL"] = scheme + scratch;
-        }
         if (!string.IsNullOrWhiteSpace(project.Build))
-            await shell.RunAsync(project.Build, cancel);
+            await shell.RunAsync(project.InOwnFolder(project.Build), cancel);
         foreach (var toolchain in project.Build is null ? toolchains : [])
             await toolchain.BuildAsync(shell, cancel);
+        if (project is { Build: null, Recipe.Kind.Generator: { } generator })
+            await shell.RunAsync(generator, cancel);
+    }
+
+    /// <param name="database">The file that stands in for the app's database; null if it has none.</param>
+    Dictionary<string, string> VariablesOf(Toolchain[] toolchains, string? database)
+    {
+        var variables = project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")).ToDictionary();
+        // Some builds load the app's settings, which then need a database, but must not reach the real one.
+        foreach (var (name, url) in Exports)
+            variables[name] = url.Replace(AppStack.Password, "unknown", StringComparison.Ordinal);
+        if (database is not null)
+        {
+            var scheme = DatabaseScheme(toolchains, project.Manifest.Process!) ?? "sqlite:///";
+            (variables["DATABASE_PATH"], variables["DATABASE_URL"]) = (database, scheme + database);
+        }
+        return variables;
     }
 
     /// <summary>A derived command is derived again, since it may name the build's output.</summary>
@@ -153,6 +250,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         var process = project.Manifest.Process!;
         if (!process.HasWeb)
             say("the app has only workers, so it answers no requests");
+        if (project.Recipe.Kind?.Web is { } inferred)
+            say($"web: {inferred}");
         if (!project.IsDetected || ProcessProject.Detect(toolchains) is not { } command)
             return process;
         say($"web: {command.Web}");

@@ -25,6 +25,11 @@ sealed record DeployFlags(
 
     public bool IsDryRun { get; init; }
 
+    public BuildMethod Method { get; init; }
+
+    /// <summary>The folder that the build sees, relative to the app's; null to infer it.</summary>
+    public string? Context { get; init; }
+
     /// <inheritdoc cref="ProcessBuild.Outbound"/>
     public IReadOnlyList<string>? Outbound { get; init; }
 
@@ -48,6 +53,11 @@ sealed partial record ProcessProject(
 {
     /// <summary>Keeps a manifest valid until its web command is known.</summary>
     public const string Undecided = "true # undecided";
+
+    public Recipe Recipe { get; init; } = new();
+
+    /// <summary>The folder that its build copies.</summary>
+    public SourceFolder Root => Recipe.RootOf(Source);
 
     [GeneratedRegex("[a-z0-9]+")]
     private static partial Regex Word();
@@ -80,15 +90,26 @@ sealed partial record ProcessProject(
 
     /// <returns>Null if its app.conf describes a Wasm app or a site.</returns>
     /// <exception cref="CliException">The folder has no app, or its settings are invalid.</exception>
-    public static ProcessProject? Load(string path, DeployFlags flags, StackOrigin? origin = null)
+    public static ProcessProject? Load(
+        string path, DeployFlags flags, StackOrigin? origin = null, Recipe? recipe = null)
         => Read(path, (source, conf, file)
-            => conf is null || origin?.Stack is not null || AppConf.DescribesProcess(conf, file)
-                ? Load(source, flags, origin, origin is { IgnoresConf: true } ? null : conf, file) : null);
+            => conf is null || origin?.Stack is not null || recipe?.IsSite == true
+                || AppConf.DescribesProcess(conf, file)
+                ? Load(source, flags, origin, origin is { IgnoresConf: true } ? null : conf, file, recipe ?? new())
+                    .InWorkspace()
+                : null);
+
+    /// <summary>False if the folder's app.conf describes a Wasm app or a site.</summary>
+    public static bool DescribesProcess(string path)
+        => Read(path, static (_, conf, file) => AppConf.DescribesProcess(conf ?? [], file));
+
+    /// <summary>Whether its app.conf or its Procfile has the app's commands.</summary>
+    public static bool HasCommands(string path) => Read(path, static (source, conf, file)
+        => AppConf.TextIn(conf ?? [], file, "process", "web") is not null || Procfile.Read(source).Types().Any());
 
     /// <summary>Whether the folder is an app without a Compose file or a Dockerfile.</summary>
-    public static bool HasOwnApp(string path) => Read(path, static (source, conf, file)
-        => !AppConf.DescribesProcess(conf ?? [], file) || AppConf.TextIn(conf ?? [], file, "process", "web") is not null
-            || Procfile.Read(source).Types().Any() || Detect(Toolchain.All(source)) is not null);
+    public static bool HasOwnApp(string path) => !DescribesProcess(path) || HasCommands(path)
+        || Read(path, static (source, _, _) => Detect(Toolchain.All(source)) is not null);
 
     /// <summary>The value of <c>http.service</c> in the folder's app.conf, or null.</summary>
     public static string? WebServiceIn(string path)
@@ -119,7 +140,11 @@ sealed partial record ProcessProject(
     }
 
     /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
-    public IgnoreRules Ignored() => IgnoredIn(Source, Flags);
+    public IgnoreRules Ignored() => IgnoredIn(Root, Flags);
+
+    /// <summary>Makes a command run in the app's folder, if that is a package of a workspace.</summary>
+    public string InOwnFolder(string command) => Recipe.PathOf(Source) is not "." and var path
+        ? $"cd {ShellWord.Quote(path)} || exit; PATH=$PWD/node_modules/.bin:$PATH; {command}" : command;
 
     public static IgnoreRules IgnoredIn(SourceFolder source, DeployFlags flags) => new(
     [
@@ -128,9 +153,10 @@ sealed partial record ProcessProject(
         .. source.Read(IgnoreRules.FileName).Split('\r', '\n'),
     ]);
 
-    static ProcessProject Load(SourceFolder source, DeployFlags flags, StackOrigin? origin, byte[]? conf, string file)
+    static ProcessProject Load(
+        SourceFolder source, DeployFlags flags, StackOrigin? origin, byte[]? conf, string file, Recipe recipe)
     {
-        var process = flags.Image is null && origin is null ? Procfile.Read(source) : new();
+        var process = flags.Image is null && origin is null && !recipe.IsSite ? Procfile.Read(source) : new();
         var addOns = flags.With.Select(AddOns.Named).ToList();
         process = origin?.Stack is { } stack ? process with { Stack = stack }
             : process with { Web = process.Web ?? Undecided, Stack = AddOns.StackOf(addOns) };
@@ -154,12 +180,13 @@ sealed partial record ProcessProject(
         var kept = ImageStack.VolumesOf(manifest.Process);
         if (volumes?.FirstOrDefault(path => !VolumeFolders.Covers(kept, path)) is { } unlisted)
             throw new Refusal(Refusal.Invalid, $"--volume {unlisted} contradicts `volume` in {file}; add it there");
-        if (manifest.Process!.Web != Undecided || flags.Image is not null)
-            return new(source, flags, draft, manifest, build, IsDetected: false);
+        if (manifest.Process!.Web != Undecided || flags.Image is not null || recipe.IsSite)
+            return new(source, flags, draft, manifest, build, IsDetected: false) { Recipe = recipe };
 
-        var web = FindWeb(source, [.. process.Workers.Values]);
+        var web = recipe.Kind?.Web ?? FindWeb(source, [.. process.Workers.Values], flags.Advice);
         draft = draft with { Process = draft.Process with { Web = web } };
-        return new(source, flags, draft, Resolve(), build, IsDetected: web is not null);
+        var isDetected = web is not null && recipe is { Kind: null, Node: null };
+        return new(source, flags, draft, Resolve(), build, isDetected) { Recipe = recipe };
 
         AppManifest Resolve() => OutboundChoice.Apply(null, draft.Resolve(live: null, Parse, flags.IsOpenByDefault));
 
@@ -177,7 +204,7 @@ sealed partial record ProcessProject(
                 "choose one with --name, as in --name my-shop");
 
     /// <returns>Null for an app that has only workers.</returns>
-    static string? FindWeb(SourceFolder source, List<string> workers)
+    static string? FindWeb(SourceFolder source, List<string> workers, FlagAdvice advice)
     {
         if (Detect(Toolchain.All(source).Where(one => workers.Count == 0 || !one.MayBeTooling)) is { } command)
             return command.Programs.Any(IsWorker) ? null : command.Web;
@@ -186,8 +213,9 @@ sealed partial record ProcessProject(
         var example = source.Has(NodeToolchain.Manifest) ? Procfile.Example
             : source.Find("*.py") is [var script, ..] ? $"web: python3 {ShellWord.Quote(script)}"
             : "web: ./server --port $PORT";
-        var other = source.Has("index.html") ? "for static files, write an app.conf with `name` and `site.folder`"
-            : "create an app with `quil app new NAME`";
+        var other = source.Has(SiteOutput.Index) || source.Has(NodeToolchain.Manifest)
+            ? $"publish its files as a static site with {advice.Flag(BuildFlags.Build, "site")}"
+            : advice.IsOnMember ? "a Dockerfile" : "create an app with `quil app new NAME`";
         var hasConf = source.Has(AppConf.FileName);
         throw new CliException(hasConf ? ExitCode.Usage : ExitCode.NotFound, hasConf ? "Settings" : "NoFile",
             $"found no command that starts the app in {source.Root}"
@@ -195,5 +223,27 @@ sealed partial record ProcessProject(
             $"add a {Procfile.FileName} with a line such as `{example}`, or {other}");
 
         bool IsWorker(string program) => workers.Exists(worker => worker.EndsWith(program, StringComparison.Ordinal));
+    }
+
+    /// <summary>Processes start at the root of the workspace. The node reads app.conf again, so its commands change
+    /// too.</summary>
+    ProcessProject InWorkspace()
+    {
+        if (Recipe.IsSite || Root == Source)
+            return this;
+        var process = Manifest.Process!;
+        var (web, release) = (process.Web is null ? null : InOwnFolder(process.Web),
+            process.Release is null ? null : InOwnFolder(process.Release));
+        var workers = process.Workers.ToDictionary(static one => one.Key, one => InOwnFolder(one.Value));
+        return this with
+        {
+            Manifest = Manifest with { Process = process with { Web = web, Release = release, Workers = workers } },
+            Draft = Draft with
+            {
+                Process = Draft.Process with { Web = web, Release = release, Workers = workers },
+                Conf = Draft.Conf is null ? null
+                    : ConfText.With(Draft.Conf, ("process.web", web), ("process.release", release)),
+            },
+        };
     }
 }

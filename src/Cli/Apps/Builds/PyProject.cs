@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Apps;
 
@@ -6,7 +7,7 @@ namespace QuilActors.Cli.Apps;
 /// </summary>
 sealed partial class PyProject(SourceFolder source)
 {
-    const string FileName = "pyproject.toml";
+    const string FileName = "pyproject.toml", PoetryInstall = "poetry install --no-interaction";
 
     /// <summary>Most apps are not packages, so <c>pip install .</c> would fail on them.</summary>
     const string RequirementLister = """
@@ -31,11 +32,37 @@ sealed partial class PyProject(SourceFolder source)
     /// <summary>False if the file only configures tools such as linters.</summary>
     public bool Exists => ProjectTable().IsMatch(source.Read(FileName));
 
-    string? Manager => Array.Find(Managers, name => source.Has($"{name}.lock"))
+    public VersionDemand? Demand
+        => VersionDemand.Of(FileName, $"{PythonRange().Match(source.Read(FileName)).Groups[2]}");
+
+    public string? Manager => Array.Find(Managers, name => source.Has($"{name}.lock"))
         ?? Array.Find(Managers, name => Mentions($"[tool.{name}"));
+
+    bool HasPackage => Directory.Exists(source.PathOf("src")) || Mentions(".scripts]");
 
     [GeneratedRegex(@"^\s*\[\s*(project|tool\.poetry)\b", RegexOptions.Multiline)]
     private static partial Regex ProjectTable();
+
+    [GeneratedRegex("""^\s*(requires-)?python\s*=\s*["']([^"'\n]+)""", RegexOptions.Multiline)]
+    private static partial Regex PythonRange();
+
+    /// <summary>The commands that fill an existing virtual environment in the official image.</summary>
+    public string[] CommandsInImage(string venv)
+    {
+        const string Own = "/opt/manager";
+        var fetch = $"python3 -m venv {Own} && {Own}/bin/python -m pip install {Manager}";
+        var poetry = $"VIRTUAL_ENV=$PWD/{venv} {Own}/bin/{PoetryInstall}";
+        return Manager switch
+        {
+            "uv" => [fetch, $"UV_LINK_MODE=copy {Own}/bin/{UvSync(venv)}"],
+            "poetry" => [fetch, $"{poetry} --only main --no-root", HasPackage ? $"{poetry} --only-root || true" : ""],
+            _ =>
+            [
+                $"{venv}/bin/python -c {ShellWord.Quote(RequirementLister)}",
+                $"{venv}/bin/python -m pip install -r ../requirements.txt",
+            ],
+        };
+    }
 
     /// <returns>False if pip has to do it.</returns>
     public async Task<bool> TryInstallLockedAsync(BuildShell shell, string venv, CancellationToken cancel)
@@ -65,15 +92,17 @@ sealed partial class PyProject(SourceFolder source)
     {
         // Files are changed afterwards, which a hard link would carry into uv's cache.
         shell.Variables["UV_LINK_MODE"] = "copy";
-        var locked = source.Has("uv.lock") ? " --locked" : "";
-        return shell.RunAsync($"uv sync{locked} --no-dev --compile-bytecode --python {venv}/bin/python", cancel);
+        return shell.RunAsync(UvSync(venv), cancel);
     }
+
+    string UvSync(string venv) => $"uv sync{(source.Has("uv.lock") ? " --locked" : "")} --no-dev "
+        + $"--compile-bytecode --python {venv}/bin/python";
 
     async Task RunPoetryAsync(BuildShell shell, CancellationToken cancel)
     {
-        const string Install = "poetry install --no-interaction";
-        await shell.RunAsync($"{Install} --only main --no-root", cancel);
-        if (Directory.Exists(source.PathOf("src")) || Mentions(".scripts]"))
-            await shell.TryRunAsync($"{Install} --only-root", "the project's own package is not installed", cancel);
+        await shell.RunAsync($"{PoetryInstall} --only main --no-root", cancel);
+        const string Otherwise = "the project's own package is not installed";
+        if (HasPackage)
+            await shell.TryRunAsync($"{PoetryInstall} --only-root", Otherwise, cancel);
     }
 }

@@ -52,6 +52,20 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         .. source.Find("pyvenv.cfg", depth: 1).Select(static file => $"/{Path.GetDirectoryName(file)}/"),
     ];
 
+    public override string Title => "Python";
+
+    public override string Tool => "python3";
+
+    public override string? Manager => UsesProject ? Project.Manager : null;
+
+    public override VersionDemand? Demand => VersionDemand.Pinned(".python-version", source.Read(".python-version"), 2)
+        ?? VersionDemand.Pinned("runtime.txt", source.Read("runtime.txt"), parts: 2)
+        ?? PinnedByTools(source, "python", parts: 2) ?? Project.Demand;
+
+    public override string Tag => VersionDemand.TagFor(Demand, "3.13", "3.12", "3.11", "3.14", "3.10", "3.9", "3.8");
+
+    public override string Image => $"python:{Tag}";
+
     PyProject Project => new(source);
 
     bool UsesProject => !source.Has(Requirements) && Project.Exists;
@@ -84,6 +98,8 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             return null;
         // Unless the script chooses its port, these frameworks would listen on another one, or not at all.
         var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
+        if (PythonApps.IsStreamlit(code) && !PortSetting().IsMatch(code))
+            return new(PythonApps.Streamlit(file), file);
         var app = PortSetting().IsMatch(code) ? Match.Empty : AppObject().Match(code);
         return app.Groups["framework"].Value switch
         {
@@ -92,6 +108,27 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             "FastAPI" => new($"python3 -m uvicorn {module}:{app.Groups["name"]} --port $PORT", file),
             _ => new($"python3 {file}", file),
         };
+    }
+
+    public override ProjectKind? Infer() => PythonApps.Find(source);
+
+    /// <summary>Debian's Python can create a virtual environment only with a further package.</summary>
+    public override bool IsInstalled(LocalTools tools, bool builds) => tools.PathOf(Tool) is { } program
+        && (!builds || !Matches || (Manager is { } tool && tools.Has(tool))
+            || (MayBeTooling && Procfile.Read(source).Web is not null && Manager is null)
+            || Path.GetDirectoryName(program) != "/usr/bin"
+            || !Directory.Exists($"/usr/lib/{Path.GetFileName(program)}")
+            || Directory.Exists($"/usr/lib/{Path.GetFileName(program)}/ensurepip"));
+
+    public override ImageSteps StepsInImage()
+    {
+        const string Python = $"{Venv}/bin/python";
+        string[] install = UsesProject ? Project.CommandsInImage(Venv)
+            : [$"{Python} -m pip install {(source.Has(Requirements) ? $"-r {Requirements}" : "django")}"];
+        var collect = IsDjango && StaticRoot().IsMatch(DjangoSettings())
+            ? $"[ -n \"${SkipStatic}\" ] || {Python} {Manage} collectstatic --noinput" : "";
+        return new([$"python3 -m venv {Venv}", .. install, collect])
+        { Variables = { ["PIP_DISABLE_PIP_VERSION_CHECK"] = "1", ["PIP_NO_CACHE_DIR"] = "1" } };
     }
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)

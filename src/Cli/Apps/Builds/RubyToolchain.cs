@@ -20,7 +20,26 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
 
     public override string[] Programs => ["ruby", "bundle", "rails", "rake", "rackup", "puma"];
 
-    public override Dictionary<string, string> Defaults => !_isInstalled ? [] : new()
+    public override Dictionary<string, string> Defaults => _isInstalled ? Production : [];
+
+    public override string Title => "Ruby";
+
+    public override string Tool => "ruby";
+
+    public override string Manager => "bundle";
+
+    /// <summary>Bundler refuses any other version than the Gemfile's, down to the last digit.</summary>
+    public override VersionDemand? Demand
+        => VersionDemand.Of(Gemfile, $"{Release().Match(source.Read(Gemfile)).Groups[1]}")
+            ?? VersionDemand.Pinned(".ruby-version", source.Read(".ruby-version"), parts: 3)
+            ?? PinnedByTools(source, "ruby", parts: 3);
+
+    public override string Tag => Demand?.Range is [>= '0' and <= '9', ..] exact
+        ? string.Join('.', VersionDemand.NumberIn(exact)!) : VersionDemand.TagFor(Demand, "3.4", "3.3", "3.2", "3.1");
+
+    public override string Image => $"ruby:{Tag}";
+
+    static Dictionary<string, string> Production => new()
     {
         ["RACK_ENV"] = "production",
         ["RAILS_ENV"] = "production",
@@ -28,11 +47,16 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
         ["RAILS_SERVE_STATIC_FILES"] = "1",
     };
 
+    bool HasAssets => source.Has(Rails) && Directory.Exists(source.PathOf("app/assets"));
+
     /// <summary>It names SQLite's adapter differently from other libraries.</summary>
     public bool UsesActiveRecord => ActiveRecordGem().IsMatch(source.Read(Gemfile));
 
     [GeneratedRegex("""^\s*gem\W+(rails|[\w-]*activerecord)["']""", RegexOptions.Multiline)]
     private static partial Regex ActiveRecordGem();
+
+    [GeneratedRegex("""^\s*ruby\s+["']([^#\n]+)["']""", RegexOptions.Multiline)]
+    private static partial Regex Release();
 
     [GeneratedRegex("^(---|BUNDLE_(PATH|WITHOUT):)")]
     private static partial Regex ReplacedSetting();
@@ -48,12 +72,27 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
         _isInstalled = shell.Has("bundle", WithoutGems) && await TryInstallAsync(shell, cancel);
-        if (!_isInstalled || !source.Has(Rails) || !Directory.Exists(source.PathOf("app/assets")))
+        if (!_isInstalled || !HasAssets)
             return;
         shell.Variables.TryAdd("RAILS_ENV", "production");
         shell.Variables.TryAdd("SECRET_KEY_BASE", "only-for-the-build");
         await shell.TryRunAsync($"bundle exec ruby {Rails} assets:precompile", "assets may be missing", cancel);
     }
+
+    public override ProjectKind? Infer() => source.Has("_config.yml")
+        ? new("a Jekyll site") { Generator = "JEKYLL_ENV=production bundle exec jekyll build" } : null;
+
+    public override ImageSteps StepsInImage() => new(
+    [
+        "bundle install",
+        .. Enumerable.Repeat(
+            $"bundle exec ruby {Rails} assets:precompile || echo 'warning: assets may be missing'", HasAssets ? 1 : 0),
+        $"rm -f {Settings}",
+    ])
+    {
+        Variables = { ["SECRET_KEY_BASE"] = "only-for-the-build" },
+        Lasting = new(Production) { ["BUNDLE_PATH"] = "/app/vendor/bundle", ["BUNDLE_WITHOUT"] = "development:test" },
+    };
 
     public override bool IsDependency(string name) => _isInstalled && name == "vendor";
 

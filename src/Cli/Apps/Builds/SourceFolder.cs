@@ -5,6 +5,20 @@ sealed record SourceFolder(string Root)
 {
     public string PathOf(string path) => Path.Combine(Root, path);
 
+    /// <summary>Another folder, whose path may lead upwards.</summary>
+    public SourceFolder Folder(string path) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Root)));
+
+    /// <summary>The way to an absolute path, with forward slashes.</summary>
+    public string Relative(string path) => Path.GetRelativePath(Root, path).Replace(Path.DirectorySeparatorChar, '/');
+
+    /// <summary>The nearest comes first. The last is the root of the repository, if there is one.</summary>
+    public IEnumerable<SourceFolder> Parents()
+    {
+        var folder = this;
+        while (!Path.Exists(folder.PathOf(".git")) && Path.GetDirectoryName(folder.Root) is { } parent)
+            yield return folder = new(parent);
+    }
+
     public bool Has(string file) => File.Exists(PathOf(file));
 
     /// <summary>Decodes UTF-8, or what a byte order mark names. A missing file is empty.</summary>

@@ -24,6 +24,24 @@ abstract class Toolchain
     /// <summary>See <see cref="AppProcess.Defaults"/>.</summary>
     public virtual Dictionary<string, string> Defaults => [];
 
+    /// <summary>The name of its runtime in messages.</summary>
+    public abstract string Title { get; }
+
+    /// <summary>The program that tells the runtime's version.</summary>
+    public abstract string Tool { get; }
+
+    /// <summary>The project's package manager, if a build can do without it.</summary>
+    public virtual string? Manager => null;
+
+    /// <summary>Null if the project names no version.</summary>
+    public abstract VersionDemand? Demand { get; }
+
+    /// <summary>The version of <see cref="Image"/>.</summary>
+    public abstract string Tag { get; }
+
+    /// <summary>The official image in the project's version.</summary>
+    public abstract string Image { get; }
+
     /// <summary>In the order in which they are asked for a command, and built.</summary>
     public static Toolchain[] All(SourceFolder source) =>
     [
@@ -31,10 +49,25 @@ abstract class Toolchain
         new RubyToolchain(source), new PhpToolchain(source),
     ];
 
+    /// <summary>The version in the file of asdf and mise.</summary>
+    protected static VersionDemand? PinnedByTools(SourceFolder source, string name, int parts) => VersionDemand.Pinned(
+        ".tool-versions",
+        Array.Find(source.Read(".tool-versions").Split('\n'), line => line.StartsWith(name, StringComparison.Ordinal)),
+        parts);
+
     /// <returns>Null if the project does not tell how to start it.</returns>
     public abstract StartCommand? FindCommand();
 
+    /// <summary>A guess for a project without a command, a Compose file and a Dockerfile; null for none.</summary>
+    public virtual ProjectKind? Infer() => null;
+
+    /// <param name="builds">Whether the standard steps will run.</param>
+    public virtual bool IsInstalled(LocalTools tools, bool builds) => tools.Has(Tool);
+
     public abstract Task BuildAsync(BuildShell shell, CancellationToken cancel);
+
+    /// <summary>The counterpart of <see cref="BuildAsync"/> in the official image.</summary>
+    public abstract ImageSteps StepsInImage();
 
     /// <summary>Adapts the copy to the sandbox. It also runs if the app has replaced or skipped the build.</summary>
     /// <param name="builtAt">The folder in which the dependencies were installed.</param>

@@ -42,6 +42,8 @@ static class WebChoice
             return null;
         }
         var found = Candidates(named, port => port.IsPublished || parts is not null);
+        if (found is not [_] && Declared(named, field) is [_, ..] declared)
+            found = declared;
         if (found is [var only])
         {
             // Beside a site that a proxy serves, a port on loopback is often a tool for administrators.
@@ -58,6 +60,25 @@ static class WebChoice
         field.Refuse($"{cause}; say where the app's URL leads with {field.Advice.Flag("--web", example)}, "
             + $"or {field.Advice.Flag("--web", "none")}");
         return null;
+    }
+
+    /// <summary>A template marks its web service with a variable such as <c>SERVICE_FQDN_WEB_8080</c>. Other services
+    /// may list that variable only to learn the address.</summary>
+    static List<ServicePort> Declared(List<PlannedService> services, Field field)
+    {
+        var marks = (
+            from service in services
+            from variable in field[service.Name]["environment"].Entries()
+            let words = variable.Key.Split('_')
+            where words is ["SERVICE", "FQDN" or "URL", _, ..]
+            let port = words.Length > 3 && ushort.TryParse(words[^1], CultureInfo.InvariantCulture, out var one)
+                ? one : 0
+            let name = string.Concat(words[2..(port == 0 ? ^0 : ^1)])
+            let isOwn = name.Equals(string.Concat(service.Name.Split('-', '_')), StringComparison.OrdinalIgnoreCase)
+            from target in port == 0 ? Candidates([service], _ => isOwn) : [new ServicePort(service.Name, port)]
+            select (Target: target, Rank: port == 0 ? 2 : isOwn ? 0 : 1)).ToList();
+        return [.. marks.Where(one => one.Rank == marks.Min(static mark => mark.Rank))
+            .Select(static one => one.Target).Distinct()];
     }
 
     static List<ServicePort> Candidates(List<PlannedService> services, Func<DeclaredPort, bool> counts) =>

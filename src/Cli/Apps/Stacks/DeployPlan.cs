@@ -10,6 +10,15 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
 {
     const int PortsShownMax = 8;
 
+    /// <summary>The log's first lines: what was detected, and how to choose otherwise.</summary>
+    public IReadOnlyList<string> Remarks { get; init; } = [];
+
+    /// <summary>Whether the command line names the root of a workspace, and not the project's own folder.</summary>
+    public bool IsWholeWorkspace { get; init; }
+
+    /// <summary>Null if a build that fails is not repeated in an image.</summary>
+    public BuildRetry? Retry { get; init; }
+
     /// <summary>The absolute path of the project's folder.</summary>
     public static string FolderOf(string path, ComposeFlags compose) => FilesOf(path, compose) is [var first, ..]
         ? Path.GetDirectoryName(Path.GetFullPath(NamedFile.Require(first, "name a Compose file, or the app's folder")))!
@@ -18,20 +27,29 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
     /// <summary>Whether the command line means a Compose project.</summary>
     public static bool IsCompose(string path, DeployFlags flags, ComposeFlags compose)
         => !compose.IsEmpty || FilesOf(path, compose) is [_, ..]
-            || (flags.Image is null && ComposeReader.FindIn(FolderOf(path, compose)) is not null
-                && (ProcessProject.WebServiceIn(path) is not null || !ProcessProject.HasOwnApp(path)));
+            || (flags is { Image: null, Method: BuildMethod.Auto }
+                && ComposeReader.FindIn(FolderOf(path, compose)) is { } file
+                && (ProcessProject.WebServiceIn(path) is not null
+                    || (!ProcessProject.HasOwnApp(path) && !ProjectSurvey.HasOnlyDatabases(file, flags))));
 
-    /// <summary>A folder's own app comes first, then its Compose file, and then its Dockerfile.</summary>
-    /// <returns>Null for a Wasm app or a site.</returns>
+    /// <summary>A folder's own app comes first, then its Compose file, then its Dockerfile, and then what its other
+    /// files imply.</summary>
+    /// <returns>Null for a Wasm app, or a site that its app.conf describes and builds.</returns>
     public static DeployPlan? Load(string path, DeployFlags flags, ComposeFlags compose, Func<string, string?> shell)
     {
         var folder = FolderOf(path, compose);
         compose = compose with { Files = FilesOf(path, compose) };
         if (IsCompose(path, flags, compose))
             return LoadCompose(folder, flags, compose, shell);
-        if (flags.Image is null && ImageSource.DockerfileIn(folder) is not null && !HasOwnApp())
-            flags = flags with { Image = folder };
-        var image = flags.Image is null ? null : ImageSource.Of(flags.Image);
+        return flags.Image is null ? new BuildChooser(path, flags, shell).Choose()
+            : flags.Method is BuildMethod.Auto or BuildMethod.Dockerfile ? LoadImage(path, flags)
+            : throw new CliException(ExitCode.Usage, "Usage", $"{BuildFlags.Build} contradicts {BuildFlags.Image}");
+    }
+
+    /// <param name="flags">With an image.</param>
+    public static DeployPlan? LoadImage(string path, DeployFlags flags)
+    {
+        var image = ImageSource.Of(flags.Image!);
         StackOrigin? origin = image switch
         {
             ImageSource.Registry(var name)
@@ -42,10 +60,19 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
                 => new(Path.GetFileName(Path.TrimEndingDirectorySeparator(context)), ImageReference: "Dockerfile"),
             _ => null,
         };
-        return ProcessProject.Load(path, flags, origin) is { } project
-            ? new(project, Image: origin is null ? null : image) : null;
-
-        bool HasOwnApp() => ProcessProject.HasOwnApp(path);
+        if (ProcessProject.Load(path, flags, origin) is not { } project)
+            return null;
+        if (image is not ImageSource.Build own)
+        {
+            return flags.Context is null or "." ? new(project, Image: origin is null ? null : image)
+                : throw new CliException(
+                    ExitCode.Usage, "Usage", $"{BuildFlags.Context} is for a Dockerfile or a workspace");
+        }
+        var build = DockerfileContext.Apply(own, project.Source, flags.Context);
+        var (seen, home) = (project.Source.Relative(build.Context), project.Source.Relative(own.Context));
+        var other = flags.Advice.Flag(BuildFlags.Context, seen == home ? "." : home);
+        var remark = $"the Dockerfile's context is {(seen == "." ? "the app's folder" : seen)}; {other} changes that";
+        return new(project, Image: build) { Remarks = (seen, home) is (".", ".") ? [] : [remark] };
     }
 
     public List<string> Warnings() => Compose?.Report.Warnings()
@@ -100,6 +127,8 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         var conflict = flags switch
         {
             { Image: not null } => "--image",
+            { Method: not BuildMethod.Auto } => BuildFlags.Build,
+            { Context: not (null or ".") } => BuildFlags.Context,
             { HasDatabase: true } => "--database",
             { Volumes: [_, ..] } => "--volume",
             { With: [_, ..] } => "--with",
@@ -117,6 +146,9 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         }
         var project = new ComposeReader(flags, compose, shell.Invoke).Read(folder);
         var origin = new StackOrigin(project.Name, project.Draft(), IgnoresConf: project.MountsConf);
-        return new(ProcessProject.Load(folder, flags, origin)!, project);
+        var alone = flags.Advice.Flag(BuildFlags.Build, "dockerfile");
+        var choice = ImageSource.DockerfileIn(folder) is { } file ? $"; {alone} builds only the {file}" : "";
+        return new(ProcessProject.Load(folder, flags, origin)!, project)
+        { Remarks = compose.Files is [] ? [$"detected the Compose file {project.Files[0]}{choice}"] : [] };
     }
 }

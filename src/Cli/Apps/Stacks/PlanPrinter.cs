@@ -48,6 +48,8 @@ sealed class PlanPrinter(CliContext context, ParseResult parsed)
 
     public void SayRemarks(DeployPlan plan)
     {
+        foreach (var remark in plan.Remarks)
+            context.Say(parsed, remark);
         plan.Notes().ForEach(note => context.Say(parsed, $"note: {note}"));
         plan.Warnings().ForEach(warning => context.Complain($"warning: {warning}"));
     }

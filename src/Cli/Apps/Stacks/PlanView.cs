@@ -21,7 +21,9 @@ sealed record PlanView(
         var services = process.Stack?.Services ?? [];
         var mask = new SecretMask(showsSecrets, plan.Compose);
         var commands = new Dictionary<string, string>(process.Workers);
-        if (process.Web is { } web)
+        if (plan.Project.Recipe.IsSite)
+            commands[AppProcess.WebType] = "static files";
+        else if (process.Web is { } web)
             commands[AppProcess.WebType] = web == ProcessProject.Undecided ? "the image's command" : web;
         if (process.Release is { } release)
             commands[AppProcess.ReleaseType] = release;
@@ -29,7 +31,8 @@ sealed record PlanView(
             process is { IsCompose: false, HasWeb: true } ? AppProcess.WebType : process.Stack?.Web?.ToString(),
             (process.Tcp ?? []).ToDictionary(static one => one.Port, static one => $"{one.Target}"),
             manifest.Outbound, commands, process.HasOwnCode ? VolumeRules.PathsOf(process) : [],
-            [.. services.Select(service => ServicePlanView.Of(service, plan, mask))], plan.Warnings(), plan.Notes());
+            [.. services.Select(service => ServicePlanView.Of(service, plan, mask))], plan.Warnings(),
+            [.. plan.Remarks, .. plan.Notes()]);
     }
 }
 

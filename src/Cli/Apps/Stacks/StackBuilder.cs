@@ -48,7 +48,7 @@ sealed class StackBuilder(Func<ImageImporter> openImporter, BuildFolder folder, 
 
     public void Dispose() => _importer?.Dispose();
 
-    async Task<ImportedImage> ImportAsync(ImageSource source, string service, CancellationToken cancel)
+    public async Task<ImportedImage> ImportAsync(ImageSource source, string service, CancellationToken cancel)
     {
         var image = await (_importer ??= openImporter()).ImportAsync(source, cancel);
         foreach (var (at, archive) in image.Archives.Index())

@@ -31,14 +31,23 @@ sealed class AppDeployer(
         => DeployAsync(user, zip, outbound: null, cancel);
 
     /// <param name="outbound">An <see cref="OutboundChoice"/>; null keeps the live one.</param>
+    /// <param name="access">One of <see cref="SiteAccess"/>; null if app.conf decides.</param>
     public Task<AppUpdate> DeployAsync(
-        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel) => GuardAsync(async () =>
+        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel, string? access = null)
+        => GuardAsync(async () =>
     {
         using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
         var conf = archive.ReadConf() ?? throw new Refusal(Refusal.Invalid,
             "the archive has no app.conf at its root; zip the contents of the app's folder, not the folder itself");
         var manifest = parseConf(conf);
         manifest = manifest with { Name = user.Build?.App ?? manifest.Name, OutboundFlag = outbound };
+        if (access is not null && AppNames.IsValid(manifest.Name))
+        {
+            var found = await services.AskAsync(AppCalls.Get(manifest.Name), cancel);
+            var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found).Manifest;
+            var records = await services.LevelAsync(cancel) >= ChainLevel.Integrity;
+            manifest = SiteAccess.Apply(access, live, manifest, records);
+        }
         return await DeployAsync(user, manifest, archive, new(), cancel);
     });
 

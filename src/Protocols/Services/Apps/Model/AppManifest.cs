@@ -97,6 +97,9 @@ sealed record AppSite
     public string? Prefix { get; init; }
 
     public string? Fallback { get; init; }
+
+    /// <summary>For an app without code, as <see cref="AppProcess.PublicFlag"/>.</summary>
+    public bool? PublicFlag { get; init; }
 }
 
 sealed record AppHttp(bool IsPublic, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes)

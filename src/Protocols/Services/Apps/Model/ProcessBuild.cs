@@ -40,7 +40,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         AppManifest? live, Func<byte[], AppManifest, AppManifest> parse, bool opens = false, FlagAdvice? advice = null)
     {
         var isOpen = live is null ? opens && !Process.IsCompose : live.Process?.IsOpenByDefault == true;
-        var flag = Process.PublicFlag ?? live?.Process?.PublicFlag;
+        var flag = Process.PublicFlag ?? live?.Process?.PublicFlag ?? live?.Site?.PublicFlag;
         var memory = Process.IsCompose ? AppStack.DefaultMemoryBytes : AppProcess.DefaultMemoryBytes;
         var manifest = parse(Conf ?? [], new()
         {

@@ -30,6 +30,8 @@ sealed record AccessChange
         {
             Http = live.Http with { IsPublic = IsPublic ?? live.Http.IsPublic },
             Process = live.Process is { } process ? process with { PublicFlag = IsPublic ?? process.PublicFlag } : null,
+            Site = live is { Main: null, Process: null, Site: { } site }
+                ? site with { PublicFlag = IsPublic ?? site.PublicFlag } : live.Site,
             OutboundFlag = Outbound is null ? null : OutboundChoice.Parse(Outbound),
         });
     }
@@ -38,7 +40,7 @@ sealed record AccessChange
     public IEnumerable<string> NotesOn(AppManifest next)
     {
         if (IsPublic is not null && next.Process is null)
-            yield return "the next deploy takes http.public from app.conf again";
+            yield return $"the next deploy takes http.public from app.conf{(next.Main is null ? ", if set" : "")}";
         if (Outbound is not null)
         {
             yield return $"outbound access: {OutboundChoice.Describe(next.Outbound)}"

@@ -8,14 +8,15 @@ static class BuildFlags
 {
     public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
     public const string Reset = "--reset-flags", NoBuild = "--no-build", Force = "--force", File = "--file";
-    public const string Outbound = "--outbound";
+    public const string Outbound = "--outbound", Build = "--build", Context = "--context";
     const int CountMax = 32, CharsMax = 300;
 
     /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
     static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", Force, Reset];
 
     static readonly string[] Switches = [.. ForOneBuild, "--database", NoBuild];
-    static readonly string[] WithValue = [Image, "--volume", "--with", "--web", File, "--profile", Outbound];
+    static readonly string[] WithValue =
+        [Image, "--volume", "--with", "--web", File, "--profile", Outbound, Build, Context];
 
     public static string NameOf(string flag) => flag.Split('=')[0];
 
@@ -30,13 +31,15 @@ static class BuildFlags
             ? OutboundChoice.Parse(all.Select(static one => one[(Outbound.Length + 1)..])) : null;
 
     /// <summary>Whether a version passes it on to the app's next deploy.</summary>
-    public static bool IsRecorded(string flag) => IsLasting(flag) && NameOf(flag) is not (Image or NoBuild);
+    public static bool IsRecorded(string flag)
+        => IsLasting(flag) && NameOf(flag) is not (Image or NoBuild or Build or Context);
 
     /// <summary>The source's flags after an administrator's build. The image of a build without files is a
     /// registry's, which would take the place of each later commit. A version does not record where its Compose
     /// files lie.</summary>
     public static List<string> KeptAfter(AppSource source, BuildRow build) => Of(source, build).FindAll(
-        one => IsLasting(one) && (NameOf(one) is Image or File ? build.HasFiles : source.Flags.Contains(one)));
+        one => IsLasting(one)
+            && (NameOf(one) is Image or File or Build or Context ? build.HasFiles : source.Flags.Contains(one)));
 
     public static void Check(IReadOnlyList<string> flags)
     {
@@ -78,7 +81,8 @@ static class BuildFlags
         .. Each("--profile", choices.Profiles),
     ];
 
-    static string SettingOf(string flag) => flag == Private ? Public : NameOf(flag);
+    static string SettingOf(string flag)
+        => NameOf(flag) == Build ? Image : flag == Private ? Public : NameOf(flag);
 
     static IEnumerable<string> Each(string name, IEnumerable<string>? values)
         => values?.Select(value => $"{name}={value}") ?? [];

@@ -1,0 +1,227 @@
+using QuilActors.Host.Apps;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Chooses between a folder's Dockerfile, the installed runtime, an official image and a static site. A
+/// project that 0.6.0 could run is built as it was then. Any other one is built from its Dockerfile, if it has one.
+/// </summary>
+sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> shell)
+{
+    readonly SourceFolder _source = new(ProcessProject.FolderOf(path));
+    readonly LocalTools _tools = new(shell("PATH") ?? Programs.SearchPath);
+    readonly List<string> _remarks = [];
+
+    /// <summary>A developer's machine need not have the runtimes of the members, nor a tool that builds images.
+    /// </summary>
+    bool IsOnMember => shell(GeneratedVariables.Seed) is not null;
+
+    bool MayChoose => flags is { Method: BuildMethod.Auto, SkipsBuild: false };
+
+    string? Dockerfile => ImageSource.DockerfileIn(_source.Root);
+
+    /// <summary>A Dockerfile would leave out the Procfile's other commands.</summary>
+    bool PrefersDockerfile => Dockerfile is not null && Procfile.Read(_source) is { Release: null, Workers.Count: 0 };
+
+    /// <returns>Null for a Wasm app, or a site that its app.conf describes and builds.</returns>
+    public DeployPlan? Choose()
+    {
+        try
+        {
+            return Detect();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Usage, "NoFile", $"{_source.Root} cannot be read: {e.Message}");
+        }
+    }
+
+    DeployPlan? Detect()
+    {
+        var survey = new ProjectSurvey(_source, flags);
+        if (flags.Method == BuildMethod.Dockerfile)
+            return FromDockerfile(Dockerfile ?? RequireOne(survey.NestedDockerfiles()));
+        if (!ProcessProject.DescribesProcess(path))
+            return NeedsImage(AppProject.Load(path)) ? From(new() { Kind = new("a site") }, isNew: false) : null;
+        var (package, isDeclared) = (new PackageJson(_source), ProcessProject.HasCommands(path));
+        var isInVain = !isDeclared && NodeFrameworks.StartsInVain(package);
+        if (ProcessProject.HasOwnApp(path) && !isInVain && flags.Method != BuildMethod.Site)
+        {
+            if (!isDeclared && NodeFrameworks.StartsDevelopmentServer(package))
+                Remark($"`npm start` runs a development server; {Advise(BuildMethod.Site)} serves the built pages");
+            return FromOwnApp(survey);
+        }
+        if (flags.Method == BuildMethod.Auto && Dockerfile is { } file)
+            return FromDockerfile(file);
+        if (survey.FindOnlyApp(flags.Name ?? "NAME", IsOnMember) is { } app)
+            return FromWorkspace(app);
+        if (survey.Infer() is { } recipe)
+        {
+            if (isInVain)
+                Remark("the start script is not used, because it would not serve the built app");
+            return From(recipe, isNew: true);
+        }
+        if (isInVain)
+            return FromOwnApp(survey);
+        if (flags.Method == BuildMethod.Auto && survey.NestedDockerfiles() is [var only]
+            && survey.NestedProjects() is [_])
+            return FromDockerfile(only);
+        if (!Toolchain.All(_source).Any(static one => one.Matches) && survey.NestedProjects() is [var first, ..] all)
+        {
+            throw new CliException(ExitCode.NotFound, "NoFile",
+                $"found no app in {_source.Root} itself, but projects in {string.Join(", ", all)}",
+                IsOnMember ? $"choose one with `quil app source {flags.Name} --path {first}`, and deploy again"
+                    : $"name the folder of one, as in `quil app deploy {first}`");
+        }
+        return From(new(), isNew: true);
+    }
+
+    static string List(IEnumerable<string> words) => string.Join(" and ", words);
+
+    string Advise(string flag, string value) => flags.Advice.Flag(flag, value);
+
+    string Advise(BuildMethod method) => Advise(BuildFlags.Build, $"{method}".ToLowerInvariant());
+
+    string RequireOne(List<string> files) => files is [var only] ? only : throw new CliException(
+        ExitCode.NotFound, "NoFile", $"there is no Dockerfile at the top of {_source.Root}",
+        $"name one with {Advise(BuildFlags.Image, files.FirstOrDefault("FOLDER/Dockerfile"))}, "
+            + $"or return to {Advise(BuildMethod.Auto)}");
+
+    void Remark(string text) => _remarks.Add($"note: {text}");
+
+    /// <summary>For an app that its app.conf describes.</summary>
+    bool NeedsImage(AppProject project)
+        => project is { Manifest: { Main: null, Site.Folder: not null }, Build: { } build }
+            && (flags.Method == BuildMethod.Official || (IsOnMember && MayChoose && Toolchain.All(_source).Any(
+                one => one.Matches && !_tools.Has(one.Tool) && build.Split(' ').Intersect(one.Programs).Any())));
+
+    DeployPlan? FromDockerfile(string file, string cause = "")
+    {
+        var name = flags.Name ?? ProcessProject.NameIn(path)
+            ?? (file == Dockerfile ? null : ProcessProject.NameFrom(Path.GetFileName(_source.Root)));
+        var image = file == Dockerfile ? _source.Root : _source.PathOf(file);
+        return DeployPlan.LoadImage(path, flags with { Image = image, Name = name }) is not { } plan ? null : plan with
+        {
+            Remarks =
+            [
+                $"detected {file}{cause}; to build without it, use {Advise(BuildMethod.Official)}, "
+                    + $"{Advise(BuildMethod.Installed)} or {Advise(BuildMethod.Site)}",
+                .. plan.Remarks,
+            ],
+        };
+    }
+
+    DeployPlan? FromOwnApp(ProjectSurvey survey)
+    {
+        // A project with a build command of its own was deployed without its workspace.
+        var recipe = ProcessProject.Load(path, flags)!.Build is null || flags.Context is not null
+            ? survey.Declared() : new();
+        if (recipe.Node is not null && MayChoose && flags.Context is null && PrefersDockerfile)
+            return FromDockerfile(Dockerfile!);
+        if (recipe.Node is null && survey.Workspace is { } workspace && flags is { Context: null, SkipsBuild: false })
+        {
+            Remark("the package is installed alone, without its workspace's lock file; "
+                + $"{Advise("--context", _source.Relative(workspace.Root.Root))} installs it at the root");
+        }
+        return From(recipe, isNew: recipe.Node is not null);
+    }
+
+    DeployPlan? FromWorkspace(PackageJson app)
+    {
+        var (folder, inside) = (app.Folder, _source.Relative(app.Folder.Root));
+        if (_source.Has(AppConf.FileName))
+        {
+            throw new CliException(ExitCode.Usage, "Settings",
+                $"the workspace's app is {inside}, so {AppConf.FileName} at its root would have no effect",
+                $"move that file to {inside}");
+        }
+        var name = flags.Name ?? ProcessProject.NameIn(folder.Root)
+            ?? ProcessProject.NameFrom(Path.GetFileName(_source.Root));
+        var chosen = flags with { Name = name, Context = folder.Relative(_source.Root) };
+        var plan = new BuildChooser(folder.Root, chosen, shell).Choose()
+            ?? throw new CliException(ExitCode.Usage, "Usage", $"the workspace's app is {inside}",
+                IsOnMember ? $"choose it with `quil app source {name} --path {inside}`" : "name that folder");
+        return plan with
+        {
+            Remarks = [$"detected a workspace, whose only app is {inside}", .. plan.Remarks],
+            IsWholeWorkspace = true,
+        };
+    }
+
+    /// <param name="isNew">Whether 0.6.0 could not have run it.</param>
+    DeployPlan? From(Recipe recipe, bool isNew)
+    {
+        Check(recipe);
+        var project = ProcessProject.Load(path, flags, recipe: recipe)!;
+        var toolchains = ProcessBuilder.Required(project);
+        var runtimes = List(toolchains.Select(static one => one.Title));
+        var missing = toolchains.FindAll(one => !one.IsInstalled(_tools, builds: project.Build is null));
+        var unmet = (from one in toolchains.Except(missing)
+                     let version = one.Demand is null ? null : _tools.VersionOf(one.Tool)
+                     where version is not null && !one.Demand!.Allows(version)
+                     select (Toolchain: one, Version: version)).ToList();
+        var old = unmet.FindAll(one => isNew && new VersionDemand("", $"<{one.Toolchain.Tag}").Allows(one.Version));
+        var lacks = List(missing.Select(one => _tools.Has(one.Tool) ? $"a tool of {one.Title}" : one.Title)
+            .Concat(old.Select(static one => $"{one.Toolchain.Title} {one.Toolchain.Demand!.Range}")));
+        var cause = IsOnMember && MayChoose && lacks != "" ? $", because the member lacks {lacks}" : null;
+        if (cause is not null && PrefersDockerfile && ProcessProject.DescribesProcess(path))
+            return FromDockerfile(Dockerfile!, $", which is used{cause[1..]}");
+        if (cause is not null || flags.Method == BuildMethod.Official)
+            project = project with { Recipe = recipe with { UsesImage = true } };
+        if (Dockerfile is { } unused && flags.Method == BuildMethod.Auto)
+            Remark($"{unused} is not used for the folder's own app; {Advise(BuildMethod.Dockerfile)} builds it");
+        if (project.Recipe.UsesImage)
+        {
+            var images = List(OfficialImage.Check(project, toolchains).Select(static one => one.Image));
+            return Plan($"building in the official image {images}{cause}", BuildMethod.Installed);
+        }
+        foreach (var (toolchain, version) in unmet)
+        {
+            _remarks.Add($"warning: {toolchain.Demand!.Origin} asks for {toolchain.Title} {toolchain.Demand.Range}, "
+                + $"but {string.Join('.', version)} is installed; "
+                + $"{Advise(BuildMethod.Official)} uses {toolchain.Image}");
+        }
+        if (toolchains is [] || flags.SkipsBuild)
+            return Plan(recipe.IsSite ? "hidden files such as .git and .env are not served" : "using no runtime", null);
+        var plan = Plan($"building with the installed {runtimes}", BuildMethod.Official);
+        if (!IsOnMember || !MayChoose || !project.Manifest.Process!.HasWeb)
+            return plan;
+        var other = flags with { Method = PrefersDockerfile ? BuildMethod.Dockerfile : BuildMethod.Official };
+        return plan with
+        {
+            Retry = new(() => new BuildChooser(path, other, shell).Choose()!, _tools)
+            { IsUnmet = unmet is [_, ..] || toolchains.Exists(one => one.Manager is { } tool && !_tools.Has(tool)) },
+        };
+
+        DeployPlan Plan(string how, BuildMethod? otherwise)
+        {
+            var title = recipe.Kind?.Title ?? (toolchains is [] ? "a project with its own commands"
+                : $"a {runtimes} project");
+            var place = recipe.Node is { IsInWorkspace: true } ? " in a workspace" : "";
+            var choice = otherwise is { } method ? $"{Advise(method)} chooses otherwise"
+                : $"with a Dockerfile, {Advise(BuildMethod.Dockerfile)} chooses otherwise";
+            var line = flags.SkipsBuild ? $"detected {title}" : $"detected {title}{place}; {how}; {choice}";
+            return new(project) { Remarks = [line, .. _remarks] };
+        }
+    }
+
+    void Check(Recipe recipe)
+    {
+        if (recipe.Kind?.Problem is var (cause, remedy))
+            throw new CliException(ExitCode.Usage, "Settings", cause, remedy);
+        if (flags.Context is { } context && _source.Folder(context) != recipe.RootOf(_source))
+        {
+            throw new CliException(ExitCode.Usage, "Usage", $"the context {context} is not the root of a workspace "
+                + "that lists this package, and no Dockerfile is built", $"return to {Advise("--context", ".")}");
+        }
+        if (flags is { Method: BuildMethod.Official, SkipsBuild: true })
+            throw new CliException(ExitCode.Usage, "Usage", "--no-build contradicts building in an official image");
+        if (recipe.IsSite && flags is { HasDatabase: true } or { Volumes: [_, ..] } or { With: [_, ..] })
+        {
+            throw new CliException(ExitCode.Usage, "Usage",
+                $"the project is {recipe.Kind!.Title}, which can have no database, service or volume",
+                $"deploy it without them, or add a {Procfile.FileName} with the command of its server");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>The programs of the machine that builds.</summary>
+sealed class LocalTools(string searchPath)
+{
+    static readonly TimeSpan QueryTimeMax = TimeSpan.FromSeconds(30);
+
+    public bool Has(string program) => Programs.Find(program, searchPath).Any();
+
+    /// <summary>The program's path without links; null if it is missing.</summary>
+    public string? PathOf(string program) => Programs.Find(program, searchPath).Select(RealPath.Of).FirstOrDefault();
+
+    /// <returns>Null if the program is missing, or does not tell.</returns>
+    public int[]? VersionOf(string program)
+    {
+        if (Programs.Find(program, searchPath).FirstOrDefault() is not { } path)
+            return null;
+        try
+        {
+            using var process = Process.Start(new ProcessStartInfo(path, [program == "go" ? "version" : "--version"])
+            {
+                WorkingDirectory = Path.GetPathRoot(path),
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+            if (process.WaitForExit(QueryTimeMax))
+                return VersionDemand.NumberIn(process.StandardOutput.ReadLine() ?? "");
+            process.Kill(entireProcessTree: true);
+            return null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text.Json;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>The package.json of a folder. A file that is missing or invalid is empty, as is a value of the wrong type.
+/// </summary>
+sealed class PackageJson(SourceFolder folder, string file = NodeToolchain.Manifest)
+{
+    static readonly string[] Sections = ["dependencies", "devDependencies", "optionalDependencies"];
+
+    readonly JsonElement _root = Parse(folder.Read(file));
+
+    public SourceFolder Folder => folder;
+
+    /// <summary>The names and ranges of the packages that it installs.</summary>
+    public IEnumerable<(string Name, string Range)> Dependencies => Sections.SelectMany(Entries);
+
+    public bool Uses(params string[] names) => Dependencies.Any(one => names.Contains(one.Name));
+
+    public string? Script(string name) => Text("scripts", name);
+
+    public string? Text(params string[] path)
+        => At(path) is { ValueKind: JsonValueKind.String } value ? value.GetString() : null;
+
+    public IEnumerable<string> Texts(params string[] path) => At(path) is { ValueKind: JsonValueKind.Array } list
+        ? list.EnumerateArray().Select(static one => $"{one}") : [];
+
+    static JsonElement Parse(string text)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(text is "" ? "{}" : text);
+            return document.RootElement.Clone();
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
+    }
+
+    IEnumerable<(string, string)> Entries(string section) => At([section]) is { ValueKind: JsonValueKind.Object } map
+        ? map.EnumerateObject().Select(static one => (one.Name, $"{one.Value}")) : [];
+
+    JsonElement At(string[] path) => path.Aggregate(_root, static (parent, key)
+        => parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(key, out var child) ? child : default);
+}
