@@ -37,6 +37,9 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [InlineData("python3 -m uvicorn api.main:app --port $PORT", "requirements.txt", "api/main.py|app = FastAPI()")]
     [InlineData("python3 -m flask --app blog run --port $PORT", "requirements.txt",
         $"blog/__init__.py|{Flask}def create_app():\n    app = Flask(__name__)")]
+    [InlineData("python3 -m flask --app app run --port $PORT", "requirements.txt|Flask", "app.py|app = create_app()")]
+    [InlineData("python3 app.py", "requirements.txt|Flask", "app.py|app = create_app()\nwaitress.serve(app)")]
+    [InlineData("npx next start", "next|next start -p 3001")]
     [InlineData("site", "requirements.txt", "mkdocs.yml")]
     [InlineData("Dockerfile", "index.html", "vite|", "Dockerfile")]
     [InlineData("Dockerfile", "astro|astro dev", "Dockerfile")]
@@ -262,7 +265,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     /// <summary>Turns <c>PACKAGE|START</c> into the package.json of a framework's starter.</summary>
     static string Expand(string file) => file.Split('|', 2) is [var name, var start]
         && name is "vite" or "astro" or "nuxt" or "next" or "@sveltejs/kit" or "react-scripts" or "express"
-        ? $$"""package.json|{"dependencies":{"{{name}}":"1"},"scripts":{"build":"x","""
+        ? $$"""package.json|{"dependencies":{"{{name}}":"1"},"scripts":{"build":"{{name}}","""
             + $$""" "{{(start == "" ? "other" : "start")}}":"{{start}}"} }"""
         : file;
 

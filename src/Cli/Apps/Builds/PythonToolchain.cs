@@ -101,11 +101,14 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         if (PythonApps.IsStreamlit(code) && !PortSetting().IsMatch(code))
             return new(PythonApps.Streamlit(file), file);
         var app = PortSetting().IsMatch(code) ? Match.Empty : AppObject().Match(code);
-        return app.Groups["framework"].Value switch
+        var (framework, name) = app.Success || PortSetting().IsMatch(code)
+            ? (app.Groups["framework"].Value, app.Groups["name"].Value)
+            : (PythonApps.FrameworkOf(code, source.Read(UsesProject ? "pyproject.toml" : Requirements)), "app");
+        return framework switch
         {
             "Flask" => new($"python3 -m flask --app {module} run --port $PORT", file)
             { Note = $"{DevelopmentServer}{module}:app`" },
-            "FastAPI" => new($"python3 -m uvicorn {module}:{app.Groups["name"]} --port $PORT", file),
+            "FastAPI" => new($"python3 -m uvicorn {module}:{name} --port $PORT", file),
             _ => new($"python3 {file}", file),
         };
     }

@@ -45,6 +45,9 @@ static partial class NodeFrameworks
     [GeneratedRegex(@"\bturbo +(run|start)\b|\b(pnpm|yarn) +(-|workspace)")]
     private static partial Regex ManagerCall();
 
+    [GeneratedRegex(" (-p|--port)[ =][0-9]")]
+    private static partial Regex FixedPort();
+
     [GeneratedRegex(@"\bPORT\b|\b8080\b")]
     private static partial Regex PortSetting();
 
@@ -73,7 +76,8 @@ static partial class NodeFrameworks
     public static bool StartsInVain(PackageJson package) => StartOf(package) is { } start
         && (IgnoresPort().IsMatch(start)
             ? !PortSetting().IsMatch(start + Settings(package, "vite.config.*", "astro.config.*", "angular.json"))
-            : start.StartsWith("next start", StringComparison.Ordinal) && ExportsPages(package));
+            : start.StartsWith("next start", StringComparison.Ordinal)
+                && (ExportsPages(package) || (FixedPort().IsMatch(start) && !PortSetting().IsMatch(start))));
 
     public static bool StartsDevelopmentServer(PackageJson package)
         => DevelopmentServer().IsMatch(StartOf(package) ?? "");
@@ -86,22 +90,21 @@ static partial class NodeFrameworks
     /// <returns>Null if it uses no known framework.</returns>
     public static ProjectKind? Recognize(PackageJson package)
     {
-        if (package.Uses("next"))
+        if (package.Uses("next") && package.Runs("next"))
             return ExportsPages(package) ? new("a Next.js site") : Server("a Next.js", "npx next start");
         if (package.Uses("@sveltejs/kit"))
             return package.Folder.Has("src/app.html") || !package.Uses("@sveltejs/package") ? SvelteKit(package) : null;
-        if (package.Uses("astro"))
+        if (package.Uses("astro") && package.Runs("astro"))
             return Astro(package);
-        if (package.Uses("nuxt", "nuxt3") && $"{package.Script("build") ?? "generate"}".Split(' ').Contains("generate"))
+        var isNuxt = package.Uses("nuxt", "nuxt3") && package.Runs("nuxt", "nuxi");
+        if (isNuxt && (package.Script("build") ?? "generate").Split(' ').Contains("generate"))
         {
             var isOnePage = WithoutServer().IsMatch(Settings(package, "nuxt.config.*"));
             return new("a Nuxt site") { Fallback = isOnePage ? "200.html" : null };
         }
-        if (package.Uses("nuxt", "nuxt3", "nitro", "nitropack", "@solidjs/start"))
-        {
-            return Server(package.Uses("nuxt", "nuxt3") ? "a Nuxt" : "a Nitro", "node .output/server/index.mjs",
-                ("NITRO_PRESET", "node-server"));
-        }
+        var preset = ("NITRO_PRESET", "node-server");
+        if (isNuxt || package.Uses("nitro", "nitropack", "@solidjs/start"))
+            return Server(isNuxt ? "a Nuxt" : "a Nitro", "node .output/server/index.mjs", preset);
         if (HasServerLibrary(package) && EntryOf(package) is { } entry)
             return Server("a Node.js", $"node {ShellWord.Quote(entry)}");
         if (Array.Find(Generators, one => package.Uses(one.Package)).Title is { } generator)

@@ -28,12 +28,13 @@ sealed record NodeWorkspace(SourceFolder Root, IReadOnlyList<PackageJson> Packag
     public static NodeWorkspace? Around(SourceFolder package) => package.Parents().Select(At)
         .FirstOrDefault(one => one?.Packages.Any(member => member.Folder == package) == true);
 
-    /// <summary>The packages that serve requests, and that no other one imports.</summary>
-    public List<PackageJson> Apps() =>
-    [
-        .. Packages.Except(Packages.SelectMany(SiblingsOf)).Where(static one => one.Folder.Has(Procfile.FileName)
-            || one.Script("start") is not null || NodeFrameworks.Recognize(one) is not null),
-    ];
+    /// <summary>The packages that serve requests, except those that another of them imports.</summary>
+    public List<PackageJson> Apps()
+    {
+        var all = Packages.Where(static one => one.Folder.Has(Procfile.FileName)
+            || one.Script("start") is not null || NodeFrameworks.Recognize(one) is not null).ToList();
+        return [.. all.Except(all.SelectMany(BuildOrder))];
+    }
 
     /// <summary>Whether the package cannot be installed alone.</summary>
     public bool IsNeededBy(PackageJson package) => SiblingsOf(package).Any()

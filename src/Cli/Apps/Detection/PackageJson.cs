@@ -17,6 +17,11 @@ sealed class PackageJson(SourceFolder folder, string file = NodeToolchain.Manife
 
     public bool Uses(params string[] names) => Dependencies.Any(one => names.Contains(one.Name));
 
+    /// <summary>Whether a script starts this program. Libraries also depend on frameworks, but do not run them.
+    /// </summary>
+    public bool Runs(params string[] programs)
+        => Entries("scripts").Any(script => script.Value.Split(' ', '&', ';', '/').Intersect(programs).Any());
+
     public string? Script(string name) => Text("scripts", name);
 
     public string? Text(params string[] path)
@@ -38,8 +43,9 @@ sealed class PackageJson(SourceFolder folder, string file = NodeToolchain.Manife
         }
     }
 
-    IEnumerable<(string, string)> Entries(string section) => At([section]) is { ValueKind: JsonValueKind.Object } map
-        ? map.EnumerateObject().Select(static one => (one.Name, $"{one.Value}")) : [];
+    IEnumerable<(string Name, string Value)> Entries(string section)
+        => At([section]) is { ValueKind: JsonValueKind.Object } map
+            ? map.EnumerateObject().Select(static one => (one.Name, $"{one.Value}")) : [];
 
     JsonElement At(string[] path) => path.Aggregate(_root, static (parent, key)
         => parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(key, out var child) ? child : default);

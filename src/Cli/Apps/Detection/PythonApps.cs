@@ -23,6 +23,16 @@ static partial class PythonApps
     [GeneratedRegex(@"^(\w+/)*\w+\.py$")]
     private static partial Regex ModulePath();
 
+    /// <summary>An app object from another module, in a script that starts no server but Flask's own.</summary>
+    [GeneratedRegex(@"\A(?![\s\S]*((?<!\bapp)\.run|\bserve|\bmain)\w*\()[\s\S]*?"
+        + @"^(app\s*=\s*create_app\(|from \S+ import app\s*$)", RegexOptions.Multiline)]
+    private static partial Regex ForeignApp();
+
+    /// <summary>The framework of a script that only creates or imports <c>app</c>; empty for any other.</summary>
+    /// <param name="requirements">The text that lists the project's packages.</param>
+    public static string FrameworkOf(string code, string requirements) => !ForeignApp().IsMatch(code) ? ""
+        : Array.Find(["FastAPI", "Flask"], one => requirements.Contains(one, StringComparison.OrdinalIgnoreCase)) ?? "";
+
     public static bool IsStreamlit(string code) => StreamlitImport().IsMatch(code);
 
     public static string Streamlit(string file) => $"python3 -m streamlit run {ShellWord.Quote(file)} "
