@@ -23,7 +23,7 @@ public sealed class BuildMachineTests : IDisposable
         var git = new GitSandbox(MachineOn(sandbox), new(_folder, () => long.MaxValue));
 
         var refusal = await Assert.ThrowsAsync<Refusal>(
-            () => git.ReceiveAsync(new([(new('a', 40), "main")], [], []), Stream.Null, null, default));
+            () => git.ReceiveAsync(new([], [], []), Stream.Null, new('a', 40), null, new("", false), default));
 
         Assert.Contains("quil.apps.sandbox", refusal.Message);
         Assert.True((await MachineOn(sandbox).FindProblemAsync(default))!.IsLasting);

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
 using QuilActors.Host.Apps;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;
