@@ -11,7 +11,7 @@ static class AppCommand
         DatabaseCommand.Build(context), VolumeCommand.Build(context), DiskVerb.Build(context),
         ChangeVerbs.Switch(context, "disable", AppRoutes.Disable, "Stop serving an app and pause its triggers"),
         ChangeVerbs.Switch(context, "enable", AppRoutes.Enable, "Resume a disabled app"),
-        ChangeVerbs.Remove(context), SecretCommand.Build(context),
+        ChangeVerbs.Remove(context), SecretCommand.Build(context), VariablesVerb.Build(context),
         AccessVerbs.Access(context),
         AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
         BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),

@@ -66,6 +66,8 @@ static class DeployVerb
                 Outbound = chosen.Outbound,
                 IsOpenByDefault = context.Environment(OutboundChoice.OpenVariable) is [_, ..],
                 Advice = context.Advice,
+                Stored = await TakeVariablesAsync(context, parsed, cancel),
+                IsCommit = context.IsInBuild && context.Environment(GeneratedVariables.Commit) is not null,
             };
             if (parsed.GetValue(showSecrets) && !flags.IsDryRun)
                 throw new CliException(ExitCode.Usage, "Usage", "--show-secrets needs --dry-run");
@@ -102,6 +104,15 @@ static class DeployVerb
 
     static string Describe(AppProject project) => $"a {(project.Manifest.Http.IsPublic ? "public" : "private")} "
         + $"{(project.Manifest.Main is null ? "site" : "Wasm app")}, as its app.conf describes it";
+
+    static async Task<BuildVariables> TakeVariablesAsync(
+        CliContext context, ParseResult parsed, CancellationToken cancel)
+    {
+        if (!context.IsInBuild || context.Environment(GeneratedVariables.BuildNames) is null)
+            return BuildVariables.None;
+        using var admin = context.Admin(parsed);
+        return await admin.CallAsync(AppVariableRoutes.OfBuild, cancel);
+    }
 
     static async Task<ComposeChoices> FindChoicesAsync(
         CliContext context, ParseResult parsed, string app, CancellationToken cancel)

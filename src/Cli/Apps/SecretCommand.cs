@@ -17,6 +17,8 @@ static class SecretCommand
         // A usage error would repeat a value that was passed by mistake.
         var extra = new Argument<string[]>("extra")
         { Description = "refused without being printed", Hidden = true, Arity = ArgumentArity.ZeroOrMore };
+        var build = new Option<bool>("--build") { Description = "also give it to build steps and declared ARGs" };
+        var noBuild = new Option<bool>("--no-build") { Description = "withhold it from them again" };
 
         async Task ChangeAsync(ParseResult parsed, AdminClient admin, bool isSet, CancellationToken cancel)
         {
@@ -24,25 +26,52 @@ static class SecretCommand
             if (!ManifestRules.IsIdentifier(secret) || isSet && parsed.GetValue(extra) is [_, ..])
                 throw new CliException(ExitCode.Usage, "Usage", $"give one name of {ManifestRules.Identifier}",
                     "a secret's value comes from standard input");
-            using var value = new StringContent(isSet ? await ReadValueAsync(context, cancel) : "");
+            bool? forBuilds = (isSet && parsed.GetValue(build), isSet && parsed.GetValue(noBuild)) switch
+            {
+                (true, true) => throw new CliException(ExitCode.Usage, "Usage", "--no-build contradicts --build"),
+                (false, false) => null,
+                var (asked, _) => asked,
+            };
+            var text = isSet ? await ReadValueAsync(context, cancel) : "";
+            using var value = new StringContent(text);
             var route = app.Route(parsed, isSet ? AppRoutes.SetSecret : AppRoutes.DeleteSecret)
                 .With(AppRoutes.Secret, secret).With(AppRoutes.Detach, true);
-            var change = await admin.UploadAsync(route, value, cancel);
+            var change = forBuilds is null ? await admin.UploadAsync(route, value, cancel)
+                : await admin.CallAsync(app.Route(parsed, AppVariableRoutes.Change).With(AppRoutes.Detach, true),
+                    new() { Set = new Dictionary<string, VariableSetting> { [secret] = new(text, forBuilds) } },
+                    cancel);
             change = await ChangeClient.FollowAsync(context, parsed, admin, change, cancel);
             ChangeClient.Report(context, parsed, change, $"{secret} is {(isSet ? "set" : "deleted")}");
         }
 
         return Verb.Group("secret", "Manage an app's secrets, which are never shown",
             Verb.Ask(context, "set", "Set a secret from standard input",
-                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: true, cancel), app, name, extra),
+                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: true, cancel),
+                app, name, extra, build, noBuild),
             Verb.Ask(context, "ls", "List the names of the secrets", async (parsed, admin, print, cancel) =>
             {
-                var detail = await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel);
-                print.List([.. detail.Secrets.Select(static secret => new JsonObject { ["name"] = secret })],
+                var names = await NamesAsync(admin, app, parsed, cancel);
+                print.List([.. names.Select(static secret => new JsonObject { ["name"] = secret })],
                     ServiceJson.Default.JsonObject, new Column<JsonObject>("SECRET", static row => $"{row["name"]}"));
             }, app),
             Verb.Ask(context, "rm", "Delete a secret",
                 (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: false, cancel), app, name));
+    }
+
+    /// <summary>An app may have secrets before its first deploy.</summary>
+    static async Task<IEnumerable<string>> NamesAsync(
+        AdminClient admin, AppArgument app, ParseResult parsed, CancellationToken cancel)
+    {
+        try
+        {
+            return (await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel)).Secrets;
+        }
+        catch (CliException absent) when (absent.ExitCode == ExitCode.NotFound)
+        {
+            var listed = (await VariablesVerb.TryListAsync(admin, app, parsed, cancel))?.Items
+                .Where(static one => one is { ForApp: true, IsRemoved: null }).Select(static one => one.Name).ToList();
+            return listed is [_, ..] ? listed : throw absent;
+        }
     }
 
     static string Prompt(CliContext context)

@@ -22,6 +22,7 @@ static class SourceVerbs
             {
                 Dictionary<string, string?> variables = ReadVariables(context, parsed.GetValue(files)!)!, logins = [];
                 Array.ForEach(parsed.GetValue(unset)!, name => variables[name] = null);
+                var list = variables.Count == 0 ? null : await VariablesVerb.TryListAsync(admin, app, parsed, cancel);
                 if (parsed.GetValue(login) is { } registry)
                     logins[registry] = await ReadSecretAsync(context, "USER:PASSWORD: ", cancel);
                 var onlyShows = all.All(one => parsed.GetResult(one) is null or { Implicit: true });
@@ -30,12 +31,16 @@ static class SourceVerbs
                     Branch = parsed.GetValue(branch),
                     Path = parsed.GetValue(path),
                     Flags = FlagsOf(parsed.GetValue(flags)!),
-                    Variables = variables,
+                    Variables = list is null ? variables : variables.Where(one => one.Value is null).ToDictionary(),
                     Logins = logins,
                     Repository = parsed.GetValue(disconnect) ? "" : null,
                     Resumes = parsed.GetValue(resume),
                 };
+                if (list is not null)
+                    await ListAsync(context, parsed, admin, app, ChangeOf(variables, list), cancel);
                 await ApplyAsync(context, parsed, admin, app, change, cancel);
+                if (list is null && variables.Values.Any(static value => value is not null))
+                    context.Say(parsed, "only builds get these variables, until `quil upgrade finish` has been run");
             }, [app, .. all]);
     }
 
@@ -100,6 +105,32 @@ static class SourceVerbs
         }
         report.ThrowIfRefused();
         return values;
+    }
+
+    /// <summary>Removing a variable of builds leaves a secret of the same name.</summary>
+    static VariableChange ChangeOf(Dictionary<string, string?> variables, VariablesView list) => new()
+    {
+        Set = variables.Where(static one => one.Value is not null)
+            .ToDictionary(static one => one.Key, static one => new VariableSetting(one.Value, ForBuilds: true)),
+        Remove =
+        [
+            .. list.Items.Where(static one => one is { Kind: VariableSurvey.Listed, ForBuilds: true })
+                .Select(static one => one.Name).Where(name => variables.GetValueOrDefault(name, "") is null),
+        ],
+        IsDeferred = true,
+    };
+
+    static async Task ListAsync(
+        CliContext context, ParseResult parsed, AdminClient admin, AppArgument app, VariableChange change,
+        CancellationToken cancel)
+    {
+        if (change is { Set.Count: 0, Remove: [] })
+            return;
+        var result = await admin.CallAsync(app.Route(parsed, AppVariableRoutes.Change), change, cancel);
+        if (change.Set is { Count: > 0 } set)
+            context.Say(parsed, $"both builds and the app get {string.Join(", ", set.Keys)}, over the project's files");
+        foreach (var note in result.Notes)
+            context.Say(parsed, note);
     }
 
     static Option<string[]> ListOption(string name, string value, string description)

@@ -76,7 +76,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
                 : await apps.Builds.SubmitAsync(BuildOf(http), source, null, http.RequestAborted)));
 
     /// <summary>The audit log picks fields by name, and a variable may have any name.</summary>
-    static async Task<T> ReadPrivateAsync<T, TResponse>(AdminRoute<T, TResponse> route, HttpContext http)
+    public static async Task<T> ReadPrivateAsync<T, TResponse>(AdminRoute<T, TResponse> route, HttpContext http)
         where T : class
         => await AdminRequest.ReadJsonAsync(
             http.Request.Body, route.Request, route.RequestBytesMax, http.RequestAborted)
@@ -116,7 +116,8 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         var previews = source.Previews is not { } settings ? null
             : settings with { Variables = settings.Variables.ToDictionary(static one => one.Key, static _ => "") };
         return new(
-            UrlOf(AppBuildRoutes.GitPath), source.Flags, source.Path, [.. source.Variables.Keys],
+            UrlOf(AppBuildRoutes.GitPath), source.Flags, source.Path,
+            [.. source.Variables.Keys.Union(state.ListedForBuilds ?? [])],
             [.. source.Logins.Keys], source.Compose, source.Branch, source.Repository?.Url,
             source.Repository is null ? null : UrlOf(AppBuildRoutes.HookPath), source.Repository?.HookSecret,
             state.Problem, previews, state.Previews.ToDictionary(one => one.Preview!.Branch, one => one.App),
@@ -131,11 +132,14 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppUpdate> SetSecretsAsync(HttpContext http, AppPlatform apps)
     {
-        const int CountMax = 1_000;
+        const int CountMax = AppVariableEndpoints.CountMax;
         if ((await ReadPrivateAsync(AppBuildRoutes.SetSecrets, http)).Values is not { Count: > 0 and <= CountMax } all
             || all.ContainsValue(null!))
             throw AdminException.BadRequest($"values must have 1 to {CountMax} names, each with a text");
-        await apps.Deployer.CheckSecretsAsync(AppRequests.Name(http), all, http.RequestAborted);
+        if (await new AppVariableEndpoints(context).TrySetSecretsAsync(http, apps, all!) is { } listed)
+            return listed;
+        var set = all.ToDictionary(static one => one.Key, static one => new VariableSetting(one.Value));
+        await apps.Deployer.CheckChangeAsync(AppRequests.Name(http), new() { Set = set }, http.RequestAborted);
         return await EditAsync(http, app => AppCalls.SetSecrets(app, all));
     }
 

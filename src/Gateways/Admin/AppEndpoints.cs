@@ -79,9 +79,14 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     async Task<AppUpdate> SetDisabledAsync(HttpContext http, bool isDisabled)
         => AppCalls.ReadUpdate(await AskAsync(http, AppCalls.SetDisabled(AppRequests.Name(http), isDisabled)));
 
-    static Task<AppUpdate> SetSecretAsync(HttpContext http, AppPlatform apps, string? value)
-        => apps.Deployer.SetSecretAsync(
-            http.Deployer(), AppRequests.Name(http), http.PathValue(AppRoutes.Secret), value, http.RequestAborted);
+    async Task<AppUpdate> SetSecretAsync(HttpContext http, AppPlatform apps, string? value)
+    {
+        var name = http.PathValue(AppRoutes.Secret);
+        var change = new Dictionary<string, string?> { [name] = value };
+        return await new AppVariableEndpoints(context).TrySetSecretsAsync(http, apps, change)
+            ?? await apps.Deployer.SetSecretAsync(
+                http.Deployer(), AppRequests.Name(http), name, value, http.RequestAborted);
+    }
 
     static async Task<string> ReadSecretAsync(HttpContext http)
     {

@@ -2,12 +2,13 @@ using Microsoft.AspNetCore.Routing.Template;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;
 
 /// <summary>The only admin routes that a build reaches. Its connection identifies it, and no credential that it sends
 /// counts.</summary>
-sealed class BuildApi(AdminContext context, BuildClaim claim)
+sealed class BuildApi(AdminContext context, BuildJob job)
 {
     static readonly AdminRoute[] Routes =
     [
@@ -19,17 +20,22 @@ sealed class BuildApi(AdminContext context, BuildClaim claim)
     [
         .. new AppEndpoints(context).Handlers.Concat(new AppProcessEndpoints(context).Handlers)
             .Concat(new AppCallEndpoints(context).Handlers).Where(static one => Routes.Contains(one.Route)),
-        ProbeEndpoints.Live,
+        ProbeEndpoints.Live, Once(job.Variables),
     ];
 
-    readonly AdminCaller _caller = new($"build/{claim.App}/{claim.Number}")
+    readonly AdminCaller _caller = new($"build/{job.Build.App}/{job.Build.Number}")
     {
-        Token = new("build", "", $"deploy:{claim.App}", 0, 0, ""),
+        Token = new("build", "", $"deploy:{job.Build.App}", 0, 0, ""),
         IsNodeOperator = false,
-        Build = claim,
+        Build = job.Claim,
     };
 
     public Task HandleAsync(HttpContext http) => AdminAudit.RecordAsync(context.Actors.Audit, http, ServeAsync);
+
+    /// <summary>The command takes the variables before it runs any step, so no step can ask for them.</summary>
+    static AdminHandler Once(BuildVariables? variables) => AppVariableRoutes.OfBuild.Handle(BuildVariables (_)
+        => Interlocked.Exchange(ref variables, null)
+            ?? throw new AdminException(403, AdminErrors.Denied, "a build's variables are handed out only once"));
 
     static bool Matches(AdminRoute route, HttpRequest request) => route.Method == request.Method
         && new TemplateMatcher(TemplateParser.Parse(route.Path), []).TryMatch(request.Path, request.RouteValues);

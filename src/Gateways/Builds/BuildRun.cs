@@ -134,7 +134,7 @@ sealed class BuildRun(AdminContext context, IBuildMachine machine, BuildJob job,
     async Task<ProcessExit> ExecuteAsync(ProcessSpec spec, CancellationToken cancel)
     {
         await using var server = new StreamServer(
-            new BuildApi(context, job.Claim).HandleAsync, S3Gateway.Configure, logs);
+            new BuildApi(context, job).HandleAsync, S3Gateway.Configure, logs);
         await using var connections = new BackgroundWork();
         await using var process = await machine.StartAsync(spec, cancel);
         for (var count = 0; count < ConnectionsMax; count++)

@@ -61,6 +61,7 @@ static class ServiceDispatcher
             (DatabaseToolCalls.Service, _) => new DatabaseToolService(tx, input).Run(call.Action),
             (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
             (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
+            (VariableCalls.Service, _) => VariableCalls.Run(tx, input, call.Action),
             (BuildCalls.Service, _) => new BuildService(tx, input).Run(call.Action),
             (DrainCalls.Service, _) => new DrainService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
@@ -148,5 +149,6 @@ sealed partial class RowJson : JsonSerializerContext
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? DatabaseJson.Default.GetTypeInfo(type) ?? DatabaseToolJson.Default.GetTypeInfo(type)
         ?? CompromiseJson.Default.GetTypeInfo(type) ?? FunctionJson.Default.GetTypeInfo(type)
+        ?? VariableJson.Default.GetTypeInfo(type)
         ?? BuildJson.Default.GetTypeInfo(type)!;
 }

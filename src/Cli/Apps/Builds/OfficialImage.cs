@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
@@ -36,8 +37,7 @@ static class OfficialImage
 
     /// <summary>These can hold a registry's token, or are caches.</summary>
     const string RemovePrivate = "find . -name node_modules -prune -o -type f \\( -name .npmrc -o -name .yarnrc.yml "
-        + "-o -name .netrc -o -iname nuget.config -o -name '.env*' ! -name .env.production \\) -exec rm -f {} + "
-        + "&& rm -rf .next/cache node_modules/.cache";
+        + "-o -name .netrc -o -iname nuget.config \\) -exec rm -f {} + && rm -rf .next/cache node_modules/.cache";
 
     const string RemovePackages = "rm -rf .venv vendor/bundle && find . -name node_modules -prune -exec rm -rf {} +";
 
@@ -75,7 +75,9 @@ static class OfficialImage
         // Each further instruction would store the installed packages once more.
         var script = commands.Where(static one => !string.IsNullOrWhiteSpace(one))
             .Select(static one => one.Contains('#') || one.Contains('\n') ? $"({one}\n)" : $"({one})")
-            .Append(isSite ? RemovePackages : RemovePrivate);
+            .Append(isSite ? RemovePackages : RemovePrivate)
+            .Concat(new CommittedEnvFiles(project).OnlyForBuild()
+                .Select(one => $"rm -f {ShellWord.Quote($"./{one}")}"));
         Add($"RUN [\"/bin/sh\", \"-c\", {Quote(string.Join(" && ", script))}]");
         if (isSite)
             Add("FROM scratch");

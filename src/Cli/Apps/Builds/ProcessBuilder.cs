@@ -21,6 +21,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <summary>The variables that the app's add-ons set, with a placeholder for the password.</summary>
     public IReadOnlyDictionary<string, string> Exports { get; init; } = new Dictionary<string, string>();
 
+    CommittedEnvFiles EnvFiles => field ??= new(project);
+
     [GeneratedRegex(@"[\w.-]+")]
     private static partial Regex Word();
 
@@ -48,7 +50,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <summary>Builds a site, and returns the app's folder with the result.</summary>
     public Task<SourceFolder> BuildSiteAsync(CancellationToken cancel) => GuardAsync(async () =>
     {
-        folder.CopyFrom(project.Root, project.Ignored(), say, cancel);
+        Copy(cancel);
         var built = folder.Copy;
         if (project.Recipe.UsesImage)
         {
@@ -145,6 +147,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
             await RunStepsAsync(matching, hasDatabase, cancel);
         foreach (var toolchain in toolchains)
             toolchain.Relocate((project.Flags.SkipsBuild ? project.Source : folder.Copy).Root, hasDatabase, say);
+        EnvFiles.RemoveFrom(folder.Copy);
 
         var process = WithCommands(matching, hasDatabase);
         var needed = Needed(toolchains, process);
@@ -208,10 +211,18 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
     void CopySource(CancellationToken cancel)
     {
-        var (source, rules) = (project.Root, project.Ignored());
-        if (source.Has(".env") && rules.Omits(".env", isFolder: false))
-            say($".env is not deployed; set its values with `quil app secret set {project.Draft.Name} NAME`");
-        folder.CopyFrom(source, rules, say, cancel);
+        if (EnvFiles.LeavesOutUsual)
+        {
+            say($".env is {(project.Flags.IsCommit ? "read by the build, but " : "")}not deployed; "
+                + $"set its values with `quil app secret set {project.Draft.Name} NAME`");
+        }
+        Copy(cancel);
+    }
+
+    void Copy(CancellationToken cancel)
+    {
+        folder.CopyFrom(project.Root, project.Ignored(), say, cancel);
+        EnvFiles.RemoveMembersOwn(folder.Copy);
     }
 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
@@ -232,7 +243,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <param name="database">The file that stands in for the app's database; null if it has none.</param>
     Dictionary<string, string> VariablesOf(Toolchain[] toolchains, string? database)
     {
-        var variables = project.Manifest.Vars.Where(static one => one.Key is not ("PATH" or "HOME")).ToDictionary();
+        var stored = project.Flags.Stored;
+        var variables = stored.ForSteps.Concat(project.Manifest.Vars).Concat(stored.BuildOnly)
+            .DistinctBy(static one => one.Key).Where(static one => one.Key is not ("PATH" or "HOME")).ToDictionary();
         // Some builds load the app's settings, which then need a database, but must not reach the real one.
         foreach (var (name, url) in Exports)
             variables[name] = url.Replace(AppStack.Password, "unknown", StringComparison.Ordinal);

@@ -37,6 +37,12 @@ sealed record DeployFlags(
     public bool IsOpenByDefault { get; init; }
 
     public FlagAdvice Advice { get; init; } = FlagAdvice.Command;
+
+    /// <summary>The app's variables, if a member builds it.</summary>
+    public BuildVariables Stored { get; init; } = BuildVariables.None;
+
+    /// <summary>Whether the folder is a commit that a member has checked out.</summary>
+    public bool IsCommit { get; init; }
 }
 
 /// <summary>What replaces the detection of a folder's commands: the services of a Compose file, or one image.</summary>
@@ -149,6 +155,7 @@ sealed partial record ProcessProject(
     public static IgnoreRules IgnoredIn(SourceFolder source, DeployFlags flags) => new(
     [
         .. IgnoreRules.Private,
+        .. flags.IsCommit ? CommittedEnvFiles.Patterns : [],
         .. flags.SkipsBuild ? [] : Toolchain.All(source).SelectMany(static toolchain => toolchain.Leftovers),
         .. source.Read(IgnoreRules.FileName).Split('\r', '\n'),
     ]);

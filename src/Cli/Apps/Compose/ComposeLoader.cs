@@ -2,7 +2,7 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>Turns the files of a project into one tree, in the order of Docker Compose: it interpolates each file,
 /// resolves its <c>extends</c> and <c>include</c>, and merges it over the earlier ones.</summary>
-sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
+sealed class ComposeLoader(ComposeFolder folder, Diagnostics report, StoredValues stored)
 {
     public const string ProjectNameVariable = "COMPOSE_PROJECT_NAME";
 
@@ -16,7 +16,9 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
     /// <summary>Whether volumes need no declaration, as in the templates of other platforms.</summary>
     public bool AcceptsTemplates { get; init; }
 
-    public Interpolator Interpolator { get; } = new(report);
+    public Interpolator Interpolator { get; } = new(report) { ForStep = stored.ForStep };
+
+    public StoredValues Stored => stored;
 
     /// <summary>The value that a variable has in a line of the loaded project; null if it is not set.</summary>
     public string? ValueOf(string name, SourceLine at)
@@ -28,6 +30,26 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report)
     {
         if (folder.ReadText(path, at) is { } text)
             new EnvFile(Interpolator, report).Read(text, at with { File = folder.NameOf(path) }, outer, values, isRaw);
+    }
+
+    /// <summary>Adds the variables of a service's <c>env_file</c>, with the app's stored ones over them. On a member,
+    /// those also take the place of a file that the source lacks.</summary>
+    public void ReadServiceFile(
+        string path, SourceLine at, Variables outer, Dictionary<string, string> values, bool isRaw, bool isOptional)
+    {
+        var file = new SourceLine(folder.NameOf(path), at.Folder);
+        if (File.Exists(path) || (report.BuiltApp is null && !isOptional) || (!isOptional && !folder.Allows(path)))
+        {
+            ReadEnvFile(path, at, outer, values, isRaw);
+            stored.Override(values, file, addsAll: path == Path.Combine(folder.Root, ".env"));
+        }
+        else if (isOptional || !stored.IsEmpty)
+            stored.StandIn(values, file, isOptional);
+        else
+        {
+            report.Refuse(at, $"the source has no file {file}; store its variables with "
+                + $"`quil app source {report.BuiltApp} --env-file FILE`, or under Variables in the dashboard");
+        }
     }
 
     /// <summary>The outer variables, and then those of the files, or else those of a folder's .env.</summary>

@@ -21,6 +21,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     /// <summary>Null unless a member builds it.</summary>
     string? Seed => shell(GeneratedVariables.Seed);
 
+    StoredValues Stored => field ??= new(deploy.Stored, _report);
+
     /// <summary>The Compose file of a folder; null if it has none.</summary>
     public static string? FindIn(string folder) => Existing(folder, FileNames);
 
@@ -30,8 +32,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     public ComposeProject Read(string home)
     {
         var folder = FolderAt(home);
-        var loader = new ComposeLoader(folder, _report) { AcceptsTemplates = Seed is not null };
-        var given = WithGenerated(loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home));
+        var loader = new ComposeLoader(folder, _report, Stored) { AcceptsTemplates = Seed is not null };
+        var given = WithGenerated(loader.WithEnvFiles(Stored.Over(FromShell), Absolute(flags.EnvFiles, "."), home));
         var files = FindFiles(folder, given);
         var (tree, variables) = loader.Load(files, given);
         var root = new Field(tree, "", tree.At, _report);
@@ -69,7 +71,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     public string ReadName(string home)
     {
         var folder = FolderAt(home);
-        var loader = new ComposeLoader(folder, _report);
+        var loader = new ComposeLoader(folder, _report, Stored);
         var given = loader.WithEnvFiles(FromShell, Absolute(flags.EnvFiles, "."), home);
         return loader.Load(FindFiles(folder, given), given).Variables(ComposeLoader.ProjectNameVariable)!;
     }
@@ -123,6 +125,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         Profiles = flags.Profiles,
         SkipsBuild = deploy.SkipsBuild,
         ShellVariables = [.. _fromShell],
+        Referenced = Stored.Referenced,
     };
 
     Variables WithGenerated(Variables given) => Seed is not { } seed ? given

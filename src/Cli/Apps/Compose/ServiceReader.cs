@@ -146,14 +146,14 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             Inline = inline,
             Target = build["target"].NonEmpty(),
             Network = build["network"].NonEmpty(),
-            Args = Assign(build["args"], []),
+            Args = loader.Stored.ForStep(build["args"].At, () => Assign(build["args"], [])),
         };
         if (source.Network == "host")
             build["network"].Warn("the build's commands reach the local services of your machine");
         build.Ignore("the image is built for this deploy, with the builder's defaults",
             "cache_from", "cache_to", "labels", "no_cache", "platforms", "pull", "shm_size", "tags");
         build.Done();
-        return ($"build {folder.Relative(context)}", source);
+        return (StackService.BuiltPrefix + folder.Relative(context), source);
     }
 
     Dictionary<string, string> ReadEnvironment(Field service)
@@ -169,9 +169,8 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
                 isRaw = item["format"].Parse<bool>("raw", static text => text == "raw" ? true : null) == true;
                 item.Done();
             }
-            var path = name is null ? null : ComposeFolder.Resolve(name, item.At.Folder);
-            if (path is not null && (!isOptional || File.Exists(path)))
-                loader.ReadEnvFile(path, item.At, Outer, values, isRaw);
+            if ((name is null ? null : ComposeFolder.Resolve(name, item.At.Folder)) is { } path)
+                loader.ReadServiceFile(path, item.At, Outer, values, isRaw, isOptional);
 
             string? Outer(string variable) => loader.ValueOf(variable, item.At) ?? own.GetValueOrDefault(variable);
         }

@@ -23,6 +23,8 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
         var file = build.Inline is not null ? inline.Path : NamedFile.Require(
             Path.Combine(build.Context, build.Dockerfile ?? ImageSource.DockerfileIn(build.Context) ?? "Dockerfile"),
             "a build needs a Dockerfile");
+        if (DockerfileVariables.OfferedIn(environment) is { Count: > 0 } offered)
+            build = DockerfileVariables.AddTo(build, await File.ReadAllTextAsync(file, cancel), offered);
         var (tool, program) = await FindToolAsync(cancel);
         var shell = new BuildShell(build.Context, say);
         // The default format of podman and buildah drops HEALTHCHECK. Variables also reach a podman named docker.

@@ -38,12 +38,14 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
             plan = LoadWith(name, kept);
         }
         plan ??= LoadAsTyped();
-        if (live.ShellVariables.Where(variable => shell(variable) is null).ToList() is [_, ..] unset)
+        if (live.ShellVariables.Where(IsUnset).ToList() is [_, ..] unset)
         {
             plan.Compose!.Report.Warn(new(plan.Compose.Files[0], _folder),
                 $"the last deploy took {string.Join(", ", unset)} from the shell; export them to keep their values");
         }
         return plan;
+
+        bool IsUnset(string variable) => shell(variable) is null && !flags.Stored.Withheld.ContainsKey(variable);
     }
 
     static T? Try<T>(Func<T?> read)

@@ -144,25 +144,23 @@ sealed class AppDeployer(
     {
         var app = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name), cancel));
         Authorize(user, "lambda:UpdateFunctionConfiguration", app.Manifest);
-        var secrets = AppSecrets.With(app.Secrets, app.Manifest, secret, value);
-        try
-        {
-            if (app is { IsDisabled: false, Manifest.IsJavaScript: true })
-                await CheckCodeAsync(new(app.Manifest, secrets), null, cancel);
-        }
-        catch (Refusal broken) when (broken.Code == IGuestRunner.InvalidCode)
-        {
-            throw new Refusal(broken.Code, $"{secret} is unchanged, because the app would not start: {broken.Message}");
-        }
+        await CheckSecretsAsync(app, AppSecrets.With(app.Secrets, app.Manifest, secret, value), [secret], cancel);
         return AppCalls.ReadUpdate(await services.AskAsync(AppCalls.SetSecret(name, secret, value, user), cancel));
     }
 
-    /// <summary>The check of <see cref="SetSecretAsync"/>, for several secrets.</summary>
-    public async Task CheckSecretsAsync(string name, Dictionary<string, string> added, CancellationToken cancel)
+    /// <summary>The check of <see cref="SetSecretAsync"/>, for several variables of an app that need not exist.
+    /// </summary>
+    public async Task CheckChangeAsync(string name, VariableChange change, CancellationToken cancel)
     {
-        var app = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name), cancel));
-        if (app is { IsDisabled: false, Manifest.IsJavaScript: true })
-            await CheckCodeAsync(new(app.Manifest, AppSecrets.With(app.Secrets, app.Manifest, added)), null, cancel);
+        var found = await services.AskAsync(AppCalls.Get(name), cancel);
+        if (found.Code == AppRows.NoSuchApp)
+            return;
+        var app = AppCalls.ReadApp(found);
+        var added = (change.Set?.AsEnumerable() ?? []).Where(static one => one.Value?.Value is not null)
+            .ToDictionary(static one => one.Key, static one => one.Value.Value!);
+        var kept = app.Secrets.ExceptBy(change.Remove ?? [], static one => one.Key).ToDictionary();
+        var names = added.Keys.Concat(app.Secrets.Keys.Except(kept.Keys));
+        await CheckSecretsAsync(app, AppSecrets.With(kept, app.Manifest, added), [.. names], cancel);
     }
 
     /// <summary>Stores files under an upload lease.</summary>
@@ -243,9 +241,33 @@ sealed class AppDeployer(
         }
         ManifestRules.Check(manifest);
         var plan = new Plan(manifest, options, package?.Contents ?? [], missing, note).Inheriting(live);
-        await CheckCodeAsync(new(manifest, live?.Secrets ?? new Dictionary<string, string>()), package?.Code, cancel);
+        var secrets = await NextSecretsAsync(user, manifest, live, cancel);
+        await CheckCodeAsync(new(manifest, secrets), package?.Code, cancel);
         return plan;
     }
+
+    async Task CheckSecretsAsync(
+        DeployedApp app, Dictionary<string, string> secrets, string[] changed, CancellationToken cancel)
+    {
+        try
+        {
+            if (app is { IsDisabled: false, Manifest.IsJavaScript: true })
+                await CheckCodeAsync(new(app.Manifest, secrets), null, cancel);
+        }
+        catch (Refusal broken) when (broken.Code == IGuestRunner.InvalidCode)
+        {
+            throw new Refusal(broken.Code, $"{string.Join(", ", changed)} {(changed is [_] ? "is" : "are")} "
+                + $"unchanged, because the app would not start: {broken.Message}");
+        }
+    }
+
+    /// <summary>A deploy of the root key also applies the pending changes of the app's variables.</summary>
+    async Task<IReadOnlyDictionary<string, string>> NextSecretsAsync(
+        Signer user, AppManifest manifest, DeployedApp? live, CancellationToken cancel)
+        => manifest.IsJavaScript && user.User == Call.Root
+            && await services.AskAsync(VariableCalls.NextSecrets(manifest.Name), cancel) is var answer
+            && answer.Code != Refusal.NoAction
+                ? VariableCalls.Read<VariableValues>(answer).Values : live?.Secrets ?? new Dictionary<string, string>();
 
     async Task CheckCodeAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? code, CancellationToken cancel)
     {

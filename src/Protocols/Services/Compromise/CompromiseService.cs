@@ -98,13 +98,17 @@ sealed class CompromiseService(TableTransaction tx, Input input)
         if (input.Text("Next") is [OfSources, ..])
         {
             var sources = NamesOf<AppSource>(
-                AppSource.Prefix, static source => source.SecretNames().Select(secret => $"{source.App}/{secret}"));
+                AppSource.Prefix, source => source.SecretNames().Select(secret => $"{source.App}/{secret}")
+                    .Concat(AppRows.Find(tx, source.App) is null ? ListedOf(source.App) : []));
             return sources with { Next = sources.Next is [_, .. var from] ? OfSources + from : null };
         }
         var apps = NamesOf<AppRow>(AppRows.Prefix, app => AppSecrets.Of(tx, app).Keys
             .Order(StringComparer.Ordinal).Concat(AppSecrets.OfServices(tx, app))
-            .Select(secret => $"{app.Name}/{secret}"));
+            .Select(secret => $"{app.Name}/{secret}").Union(ListedOf(app.Name)));
         return apps with { Next = apps.Next ?? (tx.Rows.CountUnder(AppSource.Prefix) > 0 ? $"{OfSources}" : null) };
+
+        IEnumerable<string> ListedOf(string app)
+            => VariableList.Of(tx, app).Present().Keys.Select(name => $"{app}/{name}");
     }
 
     ExposedSecrets List(SecretKind kind) => kind switch

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
@@ -12,6 +13,9 @@ sealed class Diagnostics
 
     public FlagAdvice Advice { get; init; } = FlagAdvice.Command;
 
+    /// <summary>The app's name if a member builds it, where no shell can set a variable; otherwise null.</summary>
+    public string? BuiltApp => Advice.IsOnMember ? Advice.App : null;
+
     public bool HasRefusals => _refusals.Count > 0;
 
     public void Refuse(SourceLine at, string reason)
@@ -21,8 +25,13 @@ sealed class Diagnostics
     public void Unset(SourceLine at, string name)
     {
         _unset.TryAdd(at, name);
-        Warn(at, $"${name} is set neither in .env nor in your shell, so it is empty");
+        Warn(at, BuiltApp is null ? $"${name} is set neither in .env nor in your shell, so it is empty"
+            : $"${name} is not set, so it is empty; {HowToSet(name)}");
     }
+
+    public string HowToSet(string variable) => BuiltApp is null ? "set it in .env or in your shell"
+        : Advice.Caller == DeployCaller.Form ? "set it under Variables"
+        : $"set it with `quil app secret set {BuiltApp} {variable}`, or under Variables in the dashboard";
 
     /// <summary>The app may lose data, or may not work.</summary>
     public void Warn(SourceLine at, string text) => _warnings.Add((at, text));

@@ -19,10 +19,15 @@ sealed partial class Interpolator(Diagnostics report)
     /// <summary>The variables whose values were inserted somewhere.</summary>
     public IReadOnlyDictionary<string, string> Inserted => _inserted;
 
+    /// <summary>Wraps the expansion of each value that goes into the steps of a build.</summary>
+    public Func<SourceLine, Func<YamlValue>, YamlValue> ForStep { get; init; } = static (_, expand) => expand();
+
     /// <summary>Expands all values. Keys stay as they are.</summary>
-    public YamlValue Expand(YamlValue value, Variables variables) => value switch
+    /// <param name="parent">The key of this value.</param>
+    public YamlValue Expand(YamlValue value, Variables variables, string? parent = null) => value switch
     {
-        YamlMap map => map.Select((_, child) => Expand(child, variables)),
+        YamlMap map => map.Select((key, child) => (parent, key) is ("build", "args" or "dockerfile_inline")
+            ? ForStep(child.At, () => Expand(child, variables)) : Expand(child, variables, key)),
         YamlList list => list with { Items = [.. list.Items.Select(child => Expand(child, variables))] },
         YamlScalar { Text: { } text } scalar => scalar with { Text = Expand(text, scalar.At, variables) },
         _ => value,
@@ -86,7 +91,7 @@ sealed partial class Interpolator(Diagnostics report)
         if (operation[^1] == '-')
             return operand();
         var remark = operand() is [_, ..] text ? $" ({text})" : "";
-        report.Refuse(at, $"the variable {name} needs a value{remark}; set it in .env or in your shell");
+        report.Refuse(at, $"the variable {name} needs a value{remark}; {report.HowToSet(name)}");
         return "";
     }
 

@@ -123,6 +123,9 @@ sealed record SourceState(
 {
     /// <summary>The numbers of the builds that cannot be repeated. A leader of 0.6.0 names none.</summary>
     public IReadOnlyList<int> WithoutSource { get => field ?? []; init; }
+
+    /// <summary>The names of the listed variables that the steps of builds get.</summary>
+    public IReadOnlyList<string>? ListedForBuilds { get; init; }
 }
 
 sealed record BuildList(IReadOnlyList<BuildRow> Items);
@@ -146,6 +149,12 @@ sealed record BuildJob(BuildRow Build, AppSource Source, string? DataFrom)
 
     public BuildClaim Claim => new(Build.App, Build.Number, Build.Attempt!.Token, Source.Preview is not null)
     { Caller = Build.Via, IsOpenByDefault = IsOpenByDefault };
+
+    /// <summary>The entries of the app's <see cref="VariableList"/> that it may use.</summary>
+    public IReadOnlyDictionary<string, ListedVariable>? Listed { get; init; }
+
+    public BuildVariables Variables => BuildVariables.Of(Listed?.AsEnumerable() ?? [], Source.Variables);
+
 }
 
 sealed record PollOffer(PollJob? Job);

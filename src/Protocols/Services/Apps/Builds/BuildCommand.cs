@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The command line, variables and files of a build. It gets neither the app's secrets nor the repository's.
-/// </summary>
+/// <summary>The command line, variables and files of a build. They have only the variables that are meant for its
+/// steps, and no secret of the repository.</summary>
 /// <param name="url">The app's; null if the node has no port for apps.</param>
 sealed class BuildCommand(BuildJob job, string? url)
 {
@@ -17,6 +17,9 @@ sealed class BuildCommand(BuildJob job, string? url)
     const string Additions = "/run/quil/project";
 
     public const string LoginsFile = "/run/quil/logins.json";
+
+    /// <summary>Begins the .env that a project without one gets.</summary>
+    public const string OwnEnvHeader = "# The names of the app's variables, whose values are in the environment.\n";
 
     const string Prelude = $"""
         for name in .env compose.yaml; do
@@ -52,16 +55,22 @@ sealed class BuildCommand(BuildJob job, string? url)
         {
             [GeneratedVariables.Seed] = Source.Seed,
             [GeneratedVariables.Url] = url ?? "",
-            [GeneratedVariables.HasStored] = Source.Variables.Count > 0 ? "1" : "",
             [FlagAdvice.Variable] = $"{FlagAdvice.Of(job.Claim)}",
             [OutboundChoice.OpenVariable] = job.IsOpenByDefault ? "1" : "",
+            [GeneratedVariables.HasStored] = job.Variables.IsEmpty ? "" : "1",
+            [GeneratedVariables.BuildNames] = "",
             ["REGISTRY_AUTH_FILE"] = LoginsFile,
         };
+        var offered = job.Variables.ForSteps
+            .UnionBy(GeneratedVariables.OfSource(job.Build.Commit, job.Build.Branch), static one => one.Key)
+            .ExceptBy(own.Keys.Append("PATH"), static one => one.Key).ToDictionary();
+        own[GeneratedVariables.BuildNames] = string.Join(',', offered.Keys);
         var folder = $"./{(Source.ComposeFile is null ? Source.Path : Path.GetDirectoryName(Source.Path))}";
         return spec with
         {
             Command = [.. AppProcess.Shell(Prelude), folder, .. spec.Command],
-            Environment = own.UnionBy(Source.Variables.Where(one => one.Key != "PATH"), one => one.Key).ToDictionary(),
+            Environment = own.Concat(offered).UnionBy(Source.Variables.Where(one => one.Key != "PATH"), one => one.Key)
+                .ToDictionary(),
             Files = spec.Files
                 .Concat(Files().ToDictionary(one => one.Path, one => Encoding.UTF8.GetBytes(one.Text))).ToDictionary(),
             Listeners = [ApiPort],
@@ -77,8 +86,8 @@ sealed class BuildCommand(BuildJob job, string? url)
             logins[registry] = new JsonObject { ["auth"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(login)) };
         yield return (LoginsFile, new JsonObject { ["auths"] = logins }.ToJsonString());
         // A name alone takes its value from the environment, so no value can end up in an image.
-        if (Source.Variables.Count > 0)
-            yield return ($"{Additions}/.env", string.Concat(Source.Variables.Keys.Select(name => name + '\n')));
+        if (Source.Variables.Keys.Union(job.Variables.ForSteps.Keys).ToList() is [_, ..] names)
+            yield return ($"{Additions}/.env", OwnEnvHeader + string.Concat(names.Select(name => name + '\n')));
         if (job.Compose is { } compose)
             yield return ($"{Additions}/compose.yaml", compose);
     }

@@ -17,6 +17,7 @@ static class BuildInputs
         {
             Build = new(files, url ?? "") { Branch = job.Build.Branch },
             Source = job.Source with { Flags = [.. flags], FirstFlags = null, Repository = null, Previews = null },
+            Listed = job.Listed?.ToDictionary(one => one.Key, one => one.Value with { IsPending = false }),
             IsOpenByDefault = false,
             LiveInputs = null,
         };

@@ -158,12 +158,14 @@ sealed class BuildLeases(TableTransaction tx)
                 IsOpenByDefault = app is null ? build.IsByAdmin && tx.Level >= ChainLevel.Integrity
                     : AppRows.Manifest(tx, app).Process?.IsOpenByDefault == true,
                 LiveInputs = BuildInputs.ToSkip(tx, build),
+                Listed = VariableList.Of(tx, build.App).Present(),
             };
         }
         var needsData = app is null && !build.IsDryRun && DatabaseRows.Find(tx, build.App) is null;
         var parent = AppSource.Require(tx, mark.Parent);
         return new(build, PreviewRules.SourceOf(source, parent, AppRows.Manifest(tx, AppRows.Require(tx, parent.App))),
-            needsData ? parent.Previews!.DataFrom : null);
+            needsData ? parent.Previews!.DataFrom : null)
+        { Listed = PreviewRules.SharedOf(VariableList.Of(tx, parent.App), parent.Previews!) };
     }
 
     void Expire(BuildRow build)

@@ -75,6 +75,8 @@ sealed class BuildService(TableTransaction tx, Input input)
             : RepositoryPoll.Find(tx, App)?.Problem)
     {
         WithoutSource = [.. BuildRows.Of(tx, App).Where(one => !_queue.CanRepeat(one)).Select(one => one.Number)],
+        ListedForBuilds =
+            [.. VariableList.Of(tx, App).Present().Where(one => one.Value.IsForBuilds).Select(one => one.Key)],
     };
 
     BuildList Latest() => new(

@@ -46,6 +46,9 @@ sealed record PublishedPort(int Port, ServicePort Target);
 /// <param name="Reference">The image as the user named it, for display.</param>
 sealed record StackService(string Name, string Reference)
 {
+    /// <summary>Begins the reference of an image that was built from the project.</summary>
+    public const string BuiltPrefix = "build ";
+
     /// <summary>The registry's digest of the image, as in <c>sha256:..</c>; null for a local one.</summary>
     public string? Digest { get; init; }
 

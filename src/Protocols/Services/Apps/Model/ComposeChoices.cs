@@ -4,6 +4,11 @@ namespace QuilActors.Protocols.Services.Apps;
 /// the project's folder.</summary>
 sealed record ComposeChoices
 {
+    /// <summary>In <see cref="Referenced"/>: an <c>env_file</c> takes every variable of the app's list.</summary>
+    public const string AllVariables = "*";
+
+    const int ReferencedMax = 200, NameCharsMax = 64;
+
     /// <summary>The value of <c>--web</c>.</summary>
     public string? Web { get; init; }
 
@@ -21,12 +26,19 @@ sealed record ComposeChoices
     /// <summary>The names of the variables that came from the user's shell.</summary>
     public IReadOnlyList<string> ShellVariables { get => field ?? []; init; }
 
+    /// <summary>The names of the variables that its files refer to; null if they are unknown, or too many.</summary>
+    public IReadOnlyList<string>? Referenced { get; init; }
+
     /// <summary>Whether a deploy token chose them. They must then be repeated, since they would otherwise decide what
     /// an administrator's next deploy reads and publishes.</summary>
     public bool IsFromToken { get; init; }
 
+    public static IReadOnlyList<string>? Recordable(IReadOnlyCollection<string> names)
+        => names.Count <= ReferencedMax
+            && names.All(static one => one.Length <= NameCharsMax && !one.Any(char.IsControl)) ? [.. names] : null;
+
     public bool IsWellFormed() => Files.Concat(EnvFiles).Concat(Profiles).Concat(ShellVariables).Append(Web ?? "")
-        .All(static text => text is not null && !text.Any(char.IsControl));
+        .Concat(Referenced ?? []).All(static text => text is not null && !text.Any(char.IsControl));
 
     /// <summary>What is stored if a deploy token sends these.</summary>
     public ComposeChoices SentByToken(ComposeChoices? live) => this with

@@ -35,8 +35,13 @@ sealed class DeployedApp
 
     public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>They name the commit and the branch of this version, if it has any.</summary>
+    public IReadOnlyDictionary<string, string> SourceVariables { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The user as whom the app acts.</summary>
     public required Signer User { get; init; }
 
-    public AppProgram Program => field ??= new(Manifest, Secrets);
+    /// <summary>A receipt is verified with only the version's own variables.</summary>
+    public AppProgram Program => field ??= new(Manifest, Manifest.HasReceipts ? Secrets
+        : Secrets.UnionBy(SourceVariables.ExceptBy(Manifest.Vars.Keys, one => one.Key), one => one.Key).ToDictionary());
 }

@@ -93,6 +93,7 @@ static class InstanceSpecs
         if (url is not null)
             variables["QUIL_URL"] = url;
         variables["QUIL_VERSION"] = $"{app.Version}";
+        Add(app.SourceVariables);
         if (process.HasDatabase)
         {
             variables["DATABASE_PATH"] = DatabasePath;

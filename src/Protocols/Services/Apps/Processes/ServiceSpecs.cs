@@ -101,6 +101,9 @@ sealed class ServiceSpecs(DeployedApp app, string password, Account account, str
         var bound = app.Manifest.Bindings.Any(one => Takes(one.Name)) ? AppAwsVariables.Of(account, app) : [];
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
         Add(service.Image!.Environment);
+        // A new commit must not restart a service that has none of its code.
+        if (IsWeb(service) && service.Reference.StartsWith(StackService.BuiltPrefix, StringComparison.Ordinal))
+            Add(app.SourceVariables);
         Add(service.Environment.ToDictionary(one => one.Key, one => Fill(one.Value)));
         Add(bound.Where(one => service.Environment.GetValueOrDefault(one.Key, "") == ""));
         Add(app.Manifest.Vars.Concat(app.Secrets).Where(one => Takes(one.Key)));

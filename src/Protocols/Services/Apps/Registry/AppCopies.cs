@@ -88,6 +88,7 @@ static class AppCopies
     /// <returns>Notes for the user; empty if the app has left nothing.</returns>
     public static string[] OnAppRemoved(TableTransaction tx, string name, bool withData)
     {
+        VariableList.Remove(tx, name);
         if (AppSource.Find(tx, name) is not { } source)
             return DatabaseRetention.OnAppRemoved(tx, name, withData);
         PreviewRules.Of(tx, name).ForEach(preview => RemovePreview(tx, preview.App, "its app was removed"));

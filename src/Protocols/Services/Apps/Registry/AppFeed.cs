@@ -75,6 +75,8 @@ static class AppFeed
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
                 : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = (secrets ?? AppSecrets.Of(tx, app)).ToJson(),
+            ["Commit"] = version.Commit,
+            ["Branch"] = version.Origin?.Branch,
             ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
             ["User"] = Signer.Write(principal, ""),
         };
@@ -95,6 +97,7 @@ static class AppFeed
             Plan = output["Plan"]?.Deserialize(ProcessJson.Default.ProcessPlan),
             EarlierSites = [.. output["EarlierSites"]?.AsArray().Select(EarlierSiteFeed.Read) ?? []],
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
+            SourceVariables = GeneratedVariables.OfSource((string?)output["Commit"], (string?)output["Branch"]),
             User = Signer.Read(output["User"]!.AsObject())
                 .From("", RequestContext.Internal with { AppVersion = app.Version }, null),
         };

@@ -123,6 +123,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     AppUpdate AddVersion(AppRow app, AppManifest manifest, DeployOptions options, long? lease, BuildRow? build)
     {
         var notes = AppCopies.NotesOn(tx, app);
+        if (build is null)
+            notes = [.. notes, .. VariableSurvey.NotesOnLocalDeploy(VariableList.Of(tx, app.Name), manifest)];
         if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
             (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
         if (notes is [] && !options.IsBranch)
@@ -137,6 +139,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Lease = lease,
             Commit = build?.Commit,
             Origin = build is null ? null : new(build.Caller, build.Branch, build.Author, build.Subject),
+            VariablesRead = build?.Attempt?.Token,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
         var update = new ProcessRollouts(tx, app.Serial)
@@ -164,6 +167,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Retired = 0,
             Lease = null,
+            VariablesRead = live.VariablesRead ?? live.ManifestId,
             CopyOf = live.CopyOf ?? live.Number,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);

@@ -24,7 +24,10 @@ static class AppSecrets
             .Where(one => one.Environment.Count + one.Files.Count > 0).Select(one => $"services.{one.Name}");
 
     public static void Save(TableTransaction tx, AppRow app, Dictionary<string, string> secrets)
-        => tx.Put(KeyOf(app), secrets);
+    {
+        tx.Put(KeyOf(app), secrets);
+        VariableList.OnSecretsSaved(tx, app.Name, secrets);
+    }
 
     /// <summary>The secrets that a rollout tries out; null if it changes none.</summary>
     public static Dictionary<string, string>? Staged(TableTransaction tx, AppRow app)
@@ -37,6 +40,8 @@ static class AppSecrets
     {
         if (keeps && Staged(tx, app) is { } secrets)
             Save(tx, app, secrets);
+        else
+            VariableList.DropStaged(tx, app.Name);
         tx.Remove(StagedKeyOf(app));
     }
 
@@ -66,6 +71,17 @@ static class AppSecrets
     public static Dictionary<string, string> With(
         IReadOnlyDictionary<string, string> secrets, AppManifest manifest, IReadOnlyDictionary<string, string> added)
         => added.Aggregate(secrets.ToDictionary(), (all, one) => With(all, manifest, one.Key, one.Value));
+
+    /// <summary>The secrets for a new version, with the pending changes of the app's list; null if it has none.
+    /// </summary>
+    public static Dictionary<string, string>? ForDeploy(TableTransaction tx, AppRow app, AppManifest manifest)
+    {
+        // Another user may lack the right to read them.
+        if (tx.User != Call.Root || VariableList.Of(tx, app.Name).PendingOver(Of(tx, app)) is not { } secrets)
+            return null;
+        RequireDistinct(secrets, manifest);
+        return secrets;
+    }
 
     /// <summary>Whoever chooses an app's code or settings can make it reveal its secrets, so that needs the right to
     /// read them.</summary>

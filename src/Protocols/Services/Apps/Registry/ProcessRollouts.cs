@@ -66,11 +66,20 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             ProcessRules.RequireMayDeploy(tx);
         RequireSettled();
         var change = new VersionSwitch(tx, app);
+        var secrets = deploy is null || version.CopyOf is not null ? null : AppSecrets.ForDeploy(tx, app, manifest);
         if (manifest.Process is not { } process)
+        {
+            if (secrets is not null)
+                AppSecrets.Save(tx, app, secrets);
             return StopProcesses(change.Activate(version, manifest));
+        }
 
         // With no working version to protect, the app exists at once, so that it can get secrets and show its log.
         var isFirst = app.Version == 0 || (Plan.Live is null && AppRows.Manifest(tx, app).Process is not null);
+        if (secrets is not null && isFirst)
+            AppSecrets.Save(tx, app, secrets);
+        else if (secrets is not null)
+            AppSecrets.Stage(tx, app, secrets);
         var update = isFirst ? change.Activate(version with { Previous = 0 }, manifest)
             : change.Stage(version, manifest);
         foreach (var worker in deploy is { IsBranch: true } ? process.Types().Except([AppProcess.WebType]) : [])

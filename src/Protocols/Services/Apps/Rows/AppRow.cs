@@ -49,6 +49,9 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
 
     /// <summary>The deployed version from which it differs only by an <see cref="AccessChange"/>.</summary>
     public int? CopyOf { get; init; }
+
+    /// <summary>The number of the table at which its build read the app's variables; null for its own.</summary>
+    public long? VariablesRead { get; init; }
 }
 
 /// <summary>What a version keeps of its <see cref="BuildRow"/>, which may be dropped first.</summary>

@@ -18,7 +18,8 @@ sealed record AppSource(string App, string Seed)
     /// <summary>The folder or Compose file within the source; null for its root.</summary>
     public string? Path { get; init; }
 
-    /// <summary>They take the place of a developer's shell and .env.</summary>
+    /// <summary>The values that only builds get, in place of a developer's shell and .env. They come from an uploaded
+    /// .env or from 0.6.0; all others are in the <see cref="VariableList"/>.</summary>
     public IReadOnlyDictionary<string, string> Variables { get => field ?? new Dictionary<string, string>(); init; }
 
     /// <summary><c>USER:PASSWORD</c>, by registry.</summary>

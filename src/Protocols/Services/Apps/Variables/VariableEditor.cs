@@ -1,0 +1,138 @@
+using System.Text;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Checks and applies an administrator's changes of a <see cref="VariableList"/>. A value that 0.6.0 stored,
+/// for builds or as a secret, stays as it is until a change names it.</summary>
+sealed class VariableEditor(TableTransaction tx, string name)
+{
+    public const string Feature = "the list of an app's variables";
+
+    readonly AppRow? _app = AppRows.Find(tx, name);
+    readonly VariableList _list = VariableList.Of(tx, name);
+
+    Dictionary<string, string> Secrets => field ??= _app is null ? [] : AppSecrets.Of(tx, _app);
+
+    AppManifest Manifest => field ??= _app is null ? new() { Name = name } : AppRows.Manifest(tx, _app);
+
+    IReadOnlyDictionary<string, string> BuildOnly
+        => AppSource.Find(tx, name)?.Variables ?? new Dictionary<string, string>();
+
+    /// <param name="sparesBuildOnly">Whether a removal leaves a value that only builds have, as that of a secret does.
+    /// </param>
+    public AppUpdate Apply(VariableChange change, bool sparesBuildOnly = false)
+    {
+        var (set, removed) = (change.Set ?? new Dictionary<string, VariableSetting>(), change.Remove ?? []);
+        // No message repeats an invalid name, since a common mistake is to pass NAME=VALUE.
+        if (!set.Keys.Concat(removed).All(static one => one is not null && ManifestRules.IsIdentifier(one)))
+            throw Input.Wrong("the name of a variable or secret", ManifestRules.Identifier);
+        if (set.Keys.Intersect(removed).FirstOrDefault() is { } both)
+            throw new Refusal(Refusal.Invalid, $"{both} cannot be both set and removed");
+        var changes = set.ToDictionary(static one => one.Key, one => EntryOf(one.Key, one.Value ?? new()));
+        foreach (var variable in removed)
+            changes[variable] = RemovalOf(variable, sparesBuildOnly);
+        if (AppSource.Find(tx, name)?.Preview is { } mark)
+            return ApplyToPreview(change, changes, mark);
+        RequireRoom(changes);
+        if (_app is null)
+            AppSource.FindOrNew(tx, name).Save(tx);
+        DropBuildOnly(set.Where(static one => one.Value?.ForBuilds is not null || one.Value?.Value is null)
+            .Select(static one => one.Key).Concat(sparesBuildOnly ? [] : removed));
+        var changesOnlyReach = removed is [] && set.Values.All(static one => one?.Value is null)
+            && !changes.Values.Any(static one => one.IsPending);
+        var update = Store(changes, change.IsDeferred || changesOnlyReach);
+        return update with { Notes = [.. update.Notes, .. new VariableSurvey(tx, name).NotesOn(changes)] };
+    }
+
+    ListedVariable EntryOf(string variable, VariableSetting setting)
+    {
+        var old = _list.Present().GetValueOrDefault(variable);
+        var value = setting.Value ?? PresentValueOf(variable, old);
+        var isForBuilds = setting.ForBuilds ?? old?.IsForBuilds
+            ?? (setting.Value is null && BuildOnly.ContainsKey(variable));
+        var isSame = old?.Value == value && old.IsForBuilds == isForBuilds;
+        return new(value, isForBuilds, isSame ? old!.Changed : tx.NextNumber(),
+            IsPending: Secrets.GetValueOrDefault(variable) != value);
+    }
+
+    string PresentValueOf(string variable, ListedVariable? old)
+    {
+        var running = old is { IsPending: true } ? null : Secrets.GetValueOrDefault(variable);
+        return new[] { old?.Value, running, BuildOnly.GetValueOrDefault(variable) }.OfType<string>().Distinct().ToList()
+            switch
+        {
+            [var only] => only,
+            [] => throw Missing(variable),
+            _ => throw new Refusal(Refusal.Invalid,
+                $"{variable} has one value for builds and another for the app; give the value that both should get"),
+        };
+    }
+
+    ListedVariable RemovalOf(string variable, bool sparesBuildOnly)
+    {
+        var old = _list.Present().GetValueOrDefault(variable);
+        var dropsBuildOnly = !sparesBuildOnly && BuildOnly.ContainsKey(variable);
+        return old is not null || dropsBuildOnly || Secrets.ContainsKey(variable)
+            ? new(null, dropsBuildOnly || old?.IsForBuilds == true, tx.NextNumber(), Secrets.ContainsKey(variable))
+            : throw Missing(variable);
+    }
+
+    Refusal Missing(string variable)
+    {
+        if (AppSource.Find(tx, name) is null)
+            AppRows.Require(tx, name);
+        return new(AppSecrets.NoSuchSecret, $"the app '{name}' has no secret {variable}");
+    }
+
+    /// <summary>Whatever part of the list is pending, the next deploy must be able to take it.</summary>
+    void RequireRoom(Dictionary<string, ListedVariable> changes)
+    {
+        var added = changes.Where(static one => one.Value.Value is not null)
+            .ToDictionary(static one => one.Key, static one => one.Value.Value!);
+        if (added.Count == 0)
+            return;
+        var next = _list.With(changes);
+        AppSecrets.With(VariableList.Apply(next.PendingOver(Secrets) ?? Secrets, changes), Manifest, added);
+        if (next.Present().Sum(one => one.Key.Length + Encoding.UTF8.GetByteCount(one.Value.Value!))
+            > AppSecrets.BytesMax)
+            throw new Refusal(Refusal.OverLimit, $"the variables may total at most {AppSecrets.BytesMax >> 10} KiB");
+    }
+
+    void DropBuildOnly(IEnumerable<string> names)
+    {
+        if (AppSource.Find(tx, name) is { } source && names.Intersect(source.Variables.Keys).ToList() is [_, ..] gone)
+            (source with { Variables = source.Variables.ExceptBy(gone, one => one.Key).ToDictionary() }).Save(tx);
+    }
+
+    AppUpdate Store(Dictionary<string, ListedVariable> changes, bool isDeferred)
+    {
+        if (_app is null || isDeferred)
+        {
+            var staged = _list.Staged.ExceptBy(changes.Keys, static one => one.Key).ToDictionary();
+            // The rollout that is under way will give the app its own value.
+            foreach (var variable in _list.Staged.Keys.Intersect(changes.Keys).ToList())
+                changes[variable] = changes[variable] with { IsPending = true };
+            (_list.With(changes) with { Staged = staged }).Save(tx, name);
+            return new(_app ?? new(name, 0, 0, 0, 0, tx.Now, tx.Now, IsDisabled: false), Manifest, []);
+        }
+        var secrets = VariableList.Apply(Secrets, changes);
+        foreach (var (variable, entry) in changes.ToList())
+            changes[variable] = entry with { IsPending = false };
+        (_list with { Staged = changes }).Save(tx, name);
+        return new ProcessRollouts(tx, _app.Serial).SetSecrets(secrets);
+    }
+
+    /// <summary>A preview's builds take their variables from its app, so it has only secrets of its own.</summary>
+    AppUpdate ApplyToPreview(VariableChange change, Dictionary<string, ListedVariable> changes, PreviewMark mark)
+    {
+        if (_app is null || change.IsDeferred || changes.Values.Any(static one => one.IsForBuilds))
+        {
+            throw new Refusal(Refusal.Invalid, "the builds of a preview take their variables from "
+                + $"`quil app previews {mark.Parent} on`, with --share or --env-file");
+        }
+        var secrets = changes.Aggregate(
+            Secrets, (all, one) => AppSecrets.With(all, Manifest, one.Key, one.Value.Value));
+        return new ProcessRollouts(tx, _app.Serial).SetSecrets(secrets);
+    }
+}
