@@ -80,7 +80,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
                 if (plan.Retry?.UnmetPackage(PackageFolders(folder)) is { } unmet)
                     throw new CliException(ExitCode.Failed, BuildShell.Failed, unmet);
             },
-            StoredNames = context.Environment("QUIL_BUILD_VARIABLES")?.Split(',') ?? [],
+            StoredNames = [.. DockerfileVariables.OfferedIn(context.Environment).Keys],
         };
 
     SourceFolder[] PackageFolders(BuildFolder folder)

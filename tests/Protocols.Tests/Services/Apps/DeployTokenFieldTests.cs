@@ -106,6 +106,7 @@ public sealed class DeployTokenFieldTests
         (nameof(AppProcess), "ImageReference"),
         (nameof(AppStack), "Choices Ignored"),
         (nameof(ComposeChoices), "Web IsWebGuessed Files EnvFiles Profiles SkipsBuild ShellVariables IsFromToken"),
+        (nameof(ComposeChoices), "Referenced"),
         (nameof(InstalledRuntime), "Name Version Packages"),
         (nameof(ImageConfig), "Entrypoint Cmd Environment WorkingDirectory Port Platform HasOwners Ports Health"),
         (nameof(ImageConfig), "StopSignal"),

@@ -34,7 +34,7 @@ sealed class MemberRole : Role
             new PenaltyPart(Cluster),
             new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),
             new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster), new AlertPart(Cluster, outside),
-            new LogPart(Cluster), new BuildPart(Cluster),
+            new LogPart(Cluster), new BuildPart(Cluster), new VariablePart(Cluster),
         ]);
         Commands["quil fs check"] = _ => UploadLostObjectsAsync();
     }

@@ -1,0 +1,101 @@
+using QuilActors.Cli.Apps;
+using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+/// <summary>How a build on a member applies the app's variables to a project.</summary>
+public sealed class StoredVariableTests : ComposeTest
+{
+    readonly Dictionary<string, string> _forSteps = [], _withheld = [], _buildOnly = [];
+
+    public StoredVariableTests() => Exported[GeneratedVariables.Seed] = "seed";
+
+    DeployFlags OnMember => new("shop")
+    { Stored = new(_forSteps, _withheld, _buildOnly), IsCommit = true, Advice = new(DeployCaller.Push, "shop") };
+
+    [Fact]
+    public void A_listed_variable_wins_over_committed_files_and_one_for_builds_only_is_said_to_lose()
+    {
+        Write("shop/.env|KEY=development\nOLD=development\nURL=db://${KEY}", "shop/db.env|KEY=development");
+        (_withheld["KEY"], _withheld["MORE"]) = ("production", "more");
+        _buildOnly["OLD"] = Exported["OLD"] = "production";
+
+        var plan = Plan(App("env_file: .env", "command: run ${KEY}")
+            + "  db: { image: db, env_file: db.env }", OnMember);
+
+        Assert.Equal(["KEY=production", "MORE=more", "OLD=development", "URL=db://production"], VariablesOf(plan));
+        Assert.Equal(["KEY=production"], VariablesOf(plan, "db"));
+        Assert.Equal(["run", "production"], plan.Compose!.Services[0].Settings.Command);
+        Assert.StartsWith(".env: overrides OLD,", Assert.Single(plan.Warnings()));
+        Assert.Contains("KEY", plan.Compose.Choices.Referenced!);
+    }
+
+    [Fact]
+    public void The_variables_take_the_place_of_an_env_file_that_is_not_committed()
+    {
+        var refused = Assert.Throws<CliException>(() => Plan(App("env_file: prod.env"), OnMember));
+        Assert.Contains("`quil app source shop --env-file FILE`", refused.Message);
+
+        (_withheld["KEY"], _buildOnly["OLD"]) = ("k", "o");
+
+        Assert.Equal(["KEY=k", "OLD=o"], VariablesOf(Plan(flags: OnMember)));
+        Assert.Equal(["KEY=k"], VariablesOf(Plan(App("env_file: [{ path: prod.env, required: false }]"), OnMember)));
+    }
+
+    [Theory]
+    [InlineData("{ A: '${KEY:-default}', B: '${OPEN}' }", "A=default B=open")]
+    [InlineData("[KEY, OPEN]", "OPEN=open")]
+    public void A_withheld_variable_reaches_no_argument_of_a_build(string args, string expected)
+    {
+        Write("shop/Dockerfile|FROM scratch");
+        (_withheld["KEY"], _forSteps["OPEN"]) = ("secret", "open");
+
+        var plan = Plan(App($"build: {{ args: {args} }}", "environment: [KEY]"), OnMember);
+
+        var build = Assert.IsType<ImageSource.Build>(plan.Compose!.Services[0].Image);
+        Assert.Equal(expected, string.Join(' ', build.Args.Select(one => $"{one.Key}={one.Value}")));
+        Assert.Equal(["KEY=secret"], VariablesOf(plan));
+        Assert.Contains(plan.Warnings(), one => one.Contains("secret set shop KEY --build", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_missing_variable_names_the_remedy_that_a_member_has() => Assert.Contains(
+        "`quil app secret set shop KEY`",
+        Assert.Throws<CliException>(() => Plan(App("user: ${KEY:?}"), OnMember)).Message);
+
+    [Fact]
+    public void A_dockerfile_gets_the_variables_that_it_declares()
+    {
+        const string Text = "ARG A=1\r\nFROM x\narg B=\"D E\" \\\n  C\n# ARG D\nRUN echo ARG E\n";
+        var own = new ImageSource.Build("/") { Args = new Dictionary<string, string> { ["A"] = "own", ["Z"] = "own" } };
+
+        var build = DockerfileVariables.AddTo(own, Text, "ABCDE".ToDictionary(name => $"{name}", _ => "stored"));
+
+        Assert.Equal(["A=stored", "B=stored", "C=stored", "Z=own"], build.Args.Select(one => $"{one.Key}={one.Value}"));
+    }
+
+    [Theory]
+    [InlineData(true, "one two three", ".env.production .env.written")]
+    [InlineData(false, "", ".env.written")]
+    public async Task The_build_reads_committed_env_files_and_the_app_gets_only_that_for_production(
+        bool isCommit, string read, string kept)
+    {
+        Write("shop/Procfile|web: serve", "shop/.env|one ", "shop/.env.production|two ", "shop/sub/.env.local|three",
+            "shop/app.conf|build = \"cat .env .env.production sub/.env.local >.env.written || true\"");
+        Flags = new();
+        using var folder = new BuildFolder($"env-{isCommit}");
+
+        await new ProcessBuilder(Plan(flags: OnMember with { IsCommit = isCommit }).Project, folder, _ => { })
+            .BuildAsync(hasDatabase: false, CancellationToken.None);
+
+        Assert.Equal(read, folder.Copy.Read(".env.written"));
+        Assert.Equal(kept, string.Join(' ', Directory.GetFiles(folder.Copy.Root, ".env*", SearchOption.AllDirectories)
+            .Select(Path.GetFileName).Order(StringComparer.Ordinal)));
+    }
+
+    static IEnumerable<string> VariablesOf(DeployPlan plan, string service = "app")
+        => plan.Compose!.Services.Single(one => one.Name == service).Settings.Environment
+            .Select(one => $"{one.Key}={one.Value}").Order(StringComparer.Ordinal);
+}
