@@ -16,6 +16,7 @@ sealed class ImageTree
         = new("", EntryKind.Directory, ArchiveEntry.Executable, DateTimeOffset.UnixEpoch);
 
     readonly Node _root = new(ImpliedDirectory, parent: null, layer: 0);
+    readonly LayerReader _reader = new();
     int _layer = -1, _entries;
 
     /// <summary>The user who gets root's files.</summary>
@@ -25,7 +26,7 @@ sealed class ImageTree
     public void Apply(Stream layer)
     {
         _layer++;
-        var entries = LayerReader.Read(layer).Take(EntriesMax + 1 - _entries).ToList();
+        var entries = _reader.Read(layer).Take(EntriesMax + 1 - _entries).ToList();
         if ((_entries += entries.Count) > EntriesMax)
             throw new InvalidDataException($"its layers have more than {EntriesMax:N0} files; leave some out");
         var byWhiteout = entries.Where(entry => entry.Path != "")

@@ -2,13 +2,18 @@ using QuilActors.Sandbox.Volumes;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>Lists an image's layer. System.Formats.Tar rejects two things that Docker accepts: a line feed in an
+/// <summary>Lists an image's layers. System.Formats.Tar rejects two things that Docker accepts: a line feed in an
 /// extended attribute, such as a file's signature, and an archive without its closing zeros.</summary>
-static class LayerReader
+sealed class LayerReader
 {
+    /// <summary>Holes become zeros in the archives and on the nodes, so a small layer could fill their disks.</summary>
+    const long HoleBytesMax = 4L << 30, RunsMax = 1 << 20;
+
+    long _holeBytes, _runs;
+
     /// <summary>Omits devices, which no user namespace can create. Each content stays readable.</summary>
     /// <param name="layer">An uncompressed tar archive that can seek.</param>
-    public static IEnumerable<ArchiveEntry> Read(Stream layer)
+    public IEnumerable<ArchiveEntry> Read(Stream layer)
     {
         for (var position = 0L; position < layer.Length && MemberAt(layer, position) is { } member;)
         {
@@ -16,8 +21,22 @@ static class LayerReader
             if (size > layer.Length - start)
                 throw new InvalidDataException($"a layer ends within '{TextOf(member.Path)}'");
             position = start + size + TarHeaders.PaddingOf(size).Length;
-            yield return EntryOf(member) with { Length = size, Content = new Slice(layer, start, size) };
+            var content = new Slice(layer, start, member.Sparse is null ? size : Admit(member), member.Sparse);
+            yield return EntryOf(member) with { Length = content.Length, Content = content };
         }
+    }
+
+    /// <returns>The length of the sparse file.</returns>
+    long Admit(TarMember member)
+    {
+        var map = member.Sparse!;
+        if (map.FileBytes - map.StoredBytes > HoleBytesMax - _holeBytes || (_runs += map.Runs.Length) > RunsMax)
+        {
+            throw new InvalidDataException($"with '{TextOf(member.Path)}', its sparse files have more than "
+                + $"{HoleBytesMax >> 30} GiB of holes or {RunsMax:N0} parts; leave that file out of the image");
+        }
+        _holeBytes += map.FileBytes - map.StoredBytes;
+        return map.FileBytes;
     }
 
     static TarMember? MemberAt(Stream layer, long position)
@@ -25,7 +44,7 @@ static class LayerReader
         try
         {
             layer.Position = position;
-            return TarHeaders.Read(layer);
+            return TarHeaders.Read(layer, takesSparse: true);
         }
         catch (EndOfStreamException)
         {
@@ -58,7 +77,7 @@ static class LayerReader
 
     static string TextOf(string name) => EscapedNames.ToText(ByteNames.Encoding.GetBytes(name));
 
-    sealed class Slice(Stream whole, long start, long length) : Stream
+    sealed class Slice(Stream whole, long start, long length, SparseMap? map) : Stream
     {
         public override bool CanRead => true;
 
@@ -72,8 +91,17 @@ static class LayerReader
 
         public override int Read(byte[] buffer, int offset, int count)
         {
-            whole.Position = start + Position;
-            var read = whole.Read(buffer, offset, (int)Math.Clamp(length - Position, 0, count));
+            var (stored, rest) = map?.RangeAt(Position) ?? (Position, length - Position);
+            var read = (int)Math.Clamp(rest, 0, count);
+            if (stored is null)
+            {
+                Array.Clear(buffer, offset, read);
+            }
+            else
+            {
+                whole.Position = start + stored.Value;
+                read = whole.Read(buffer, offset, read);
+            }
             Position += read;
             return read;
         }

@@ -9,6 +9,9 @@ sealed record TarMember(string Path, InodeAttributes Attributes, bool IsHardLink
 {
     /// <summary>Other programs ignore it.</summary>
     public string? Comment { get; init; }
+
+    /// <summary>Null unless it is sparse. The size in the attributes counts only the bytes that follow.</summary>
+    public SparseMap? Sparse { get; init; }
 }
 
 /// <summary>Reads ustar, GNU and pax headers, and writes pax headers. System.Formats.Tar would alter the names that are
@@ -18,26 +21,31 @@ static class TarHeaders
     public const int BlockBytes = 512;
 
     const int TypeAt = 156, ExtensionBytesMax = 1 << 20;
-    const char HardLink = '1', Pax = 'x', LongName = 'L', LongLink = 'K';
+    const char HardLink = '1', Pax = 'x', LongName = 'L', LongLink = 'K', OldSparse = 'S';
+    const string Sparse = "GNU.sparse.", SparseRuns = Sparse + "map";
     const string AttributeKeyword = "SCHILY.xattr.", Capabilities = AttributeKeyword + FileCapabilities.Name;
     const string Ustar = "ustar\u000000";
 
     static readonly Range Name = ..100, Mode = 100..108, User = 108..116, Group = 116..124, Size = 124..136,
         Time = 136..148, Checksum = 148..156, Link = 157..257, Magic = 257..265, Prefix = 345..500;
 
-    static readonly string[] Keywords = ["path", "linkpath", "size", "mtime", "uid", "gid", "comment", Capabilities];
+    static readonly string[] Keywords =
+    [
+        "path", "linkpath", "size", "mtime", "uid", "gid", "comment", Capabilities,
+        SparseRuns, Sparse + "name", Sparse + "size", Sparse + "realsize", Sparse + "major",
+    ];
 
     static readonly (char Type, InodeKind Kind)[] Kinds =
     [
         ('0', InodeKind.File), ('\0', InodeKind.File), ('7', InodeKind.File), (HardLink, InodeKind.File),
-        ('2', InodeKind.Link), ('5', InodeKind.Directory), ('6', InodeKind.Pipe),
+        ('2', InodeKind.Link), ('5', InodeKind.Directory), ('6', InodeKind.Pipe), (OldSparse, InodeKind.File),
     ];
 
     public static byte[] PaddingOf(long size) => new byte[-size & (BlockBytes - 1)];
 
     /// <summary>Skips devices and labels. The caller reads the member's content and padding.</summary>
     /// <returns>Null at the end marker.</returns>
-    public static TarMember? Read(Stream tar)
+    public static TarMember? Read(Stream tar, bool takesSparse = false)
     {
         var (header, extended) = (new byte[BlockBytes], new Dictionary<string, string>());
         for (tar.ReadExactly(header); header.AsSpan().ContainsAnyExcept((byte)0); tar.ReadExactly(header))
@@ -59,7 +67,9 @@ static class TarHeaders
                     extended.Clear();
                     break;
                 default:
-                    return MemberOf(header, extended);
+                    var member = MemberOf(header, extended);
+                    return header[TypeAt] != OldSparse && !extended.Keys.Any(IsSparse) ? member
+                        : takesSparse ? WithMap(member, tar, header, extended) : throw Unsupported();
             }
         }
         return null;
@@ -137,7 +147,8 @@ static class TarHeaders
         if (kind == default)
             throw Unsupported();
         var prefix = TextAt(Magic) == "ustar" ? TextAt(Prefix) : "";
-        var path = extended.GetValueOrDefault("path") ?? $"{prefix}/{TextAt(Name)}".TrimStart('/');
+        var path = extended.GetValueOrDefault(Sparse + "name") ?? extended.GetValueOrDefault("path")
+            ?? $"{prefix}/{TextAt(Name)}".TrimStart('/');
         // The oldest format marks a directory only by its name.
         kind = kind == InodeKind.File && path.EndsWith('/') ? InodeKind.Directory : kind;
         var hasTarget = kind == InodeKind.Link || type == HardLink;
@@ -163,6 +174,45 @@ static class TarHeaders
                 : throw Malformed();
     }
 
+    static bool IsSparse(string keyword) => keyword.StartsWith(Sparse, StringComparison.Ordinal);
+
+    /// <summary>GNU tar has put the map into the header, into pax records (formats 0.0 and 0.1), and before the
+    /// content (format 1.0).</summary>
+    static TarMember WithMap(TarMember member, Stream tar, byte[] header, Dictionary<string, string> extended)
+    {
+        var mapBytes = 0L;
+        var map = (header[TypeAt] == OldSparse, extended.GetValueOrDefault(Sparse + "major")) switch
+        {
+            (true, _) => SparseMap.Of(NumberAt(header, 483..495), OldRuns(tar, header)),
+            (_, "1") => SparseMap.ReadLines(tar, FileBytes(), out mapBytes),
+            (_, "0" or null) => SparseMap.Of(FileBytes(), extended.GetValueOrDefault(SparseRuns, "")
+                .Split(',', StringSplitOptions.RemoveEmptyEntries).Select(SparseMap.NumberOf)),
+            _ => throw SparseMap.Malformed(),
+        };
+        return member is { Attributes.Kind: InodeKind.File, IsHardLink: false }
+            && member.Attributes.Size - mapBytes == map.StoredBytes
+                ? member with { Attributes = member.Attributes with { Size = map.StoredBytes }, Sparse = map }
+                : throw SparseMap.Malformed();
+
+        long FileBytes() => SparseMap.NumberOf(
+            extended.GetValueOrDefault(Sparse + "size") ?? extended.GetValueOrDefault(Sparse + "realsize"));
+    }
+
+    /// <summary>The header has room for four runs, and each further block for 21. A flag follows them.</summary>
+    static IEnumerable<long> OldRuns(Stream tar, byte[] header)
+    {
+        const int digits = 12;
+        for (var (block, start, end) = (header, 386, 482); ; (start, end) = (0, 504))
+        {
+            var at = start;
+            for (; at < end && block[at] != 0; at += digits)
+                yield return NumberAt(block, at..(at + digits));
+            if (block[end] == 0)
+                yield break;
+            tar.ReadExactly(block = at > start ? new byte[BlockBytes] : throw SparseMap.Malformed());
+        }
+    }
+
     static string AttributesIn(Dictionary<string, string> extended) => ExtendedAttributes.Pack(
         new(extended.Where(static one => ExtendedAttributes.IsKept(one.Key)).ToDictionary(), StringComparer.Ordinal))
         ?? throw new InvalidDataException("a file has more than 64 KiB of extended attributes");
@@ -184,6 +234,7 @@ static class TarHeaders
     /// <summary>Each record is "LENGTH KEYWORD=VALUE\n".</summary>
     static void ParsePax(ReadOnlySpan<char> records, Dictionary<string, string> extended)
     {
+        var runs = new List<string>();
         while (!records.IsEmpty)
         {
             var (space, equals) = (records.IndexOf(' '), records.IndexOf('='));
@@ -191,12 +242,15 @@ static class TarHeaders
                 || length < equals + 2 || length > records.Length)
                 throw Malformed();
             var keyword = records[(space + 1)..equals].ToString();
-            if (keyword.StartsWith("GNU.sparse.", StringComparison.Ordinal))
-                throw Unsupported();
-            if ((Keywords.Contains(keyword) ? keyword : AttributeOf(keyword)) is { } kept)
-                extended[kept] = records[(equals + 1)..(length - 1)].ToString();
+            var value = records[(equals + 1)..(length - 1)];
+            if (keyword == Sparse + (runs.Count % 2 == 0 ? "offset" : "numbytes"))
+                runs.Add(value.ToString());
+            else if ((Keywords.Contains(keyword) ? keyword : AttributeOf(keyword)) is { } kept)
+                extended[kept] = value.ToString();
             records = records[length..];
         }
+        if (runs is not [])
+            extended[SparseRuns] = string.Join(',', runs);
     }
 
     /// <summary>Octal digits, or GNU's base 256 after a first byte that holds the sign.</summary>
