@@ -108,15 +108,19 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         mount.MakeReadOnly();
     }
 
-    /// <summary>Docker adds this link, which programs such as <c>df</c> read.</summary>
+    /// <summary>Docker adds this link, which programs such as <c>df</c> read. It replaces what the image has there,
+    /// which may be an empty file or the table of the machine that built it.</summary>
     void LinkMountTable()
     {
-        if (plan.Mounts.Any(mount => mount.Path == "/etc") || new FileInfo($"{_root.Path}/etc").LinkTarget is not null)
+        var mounted = plan.Mounts.Select(mount => mount.Path).Concat(plan.Files.Select(file => file.Path));
+        if (mounted.Any(one => one is "/etc" or "/etc/mtab")
+            || new FileInfo($"{_root.Path}/etc").LinkTarget is not null)
             return;
         using var folder = Tree.Require("etc");
         var path = $"{folder.Path}/mtab";
-        if (Path.Exists(path))
+        if (Directory.Exists(path) || new FileInfo(path).LinkTarget == "/proc/mounts")
             return;
+        File.Delete(path);
         File.CreateSymbolicLink(path, "/proc/mounts");
         Inodes.SetOwner(path, _ofRoot.User);
     }

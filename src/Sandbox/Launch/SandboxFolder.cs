@@ -154,6 +154,7 @@ sealed class SandboxFolder
         Add("hosts", $"127.0.0.1 localhost {HostName}");
         Add("resolv.conf", $"nameserver {OutboundNames.ResolverOf(Spec.Host)}");
         Add("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns");
+        Tree.AddLink($"{FilesFolder}/etc/mtab", "/proc/mounts");
 
         void Add(string name, string text) => Tree.AddFile($"{FilesFolder}/etc/{name}", text + '\n');
 

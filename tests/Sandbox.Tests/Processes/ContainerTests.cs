@@ -171,6 +171,14 @@ public class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
     }
 
     [ContainerFact]
+    public async Task The_table_of_mounts_replaces_that_of_the_image_also_with_one_user()
+    {
+        var spec = Spec("grep -q proc /etc/mtab");
+        foreach (var one in (ProcessSpec[])[spec, spec with { Container = null }])
+            await volumes.Host.RunAsync(one, await TestImage.BusyBox, TestArchive.Tar("etc/mtab=stale"));
+    }
+
+    [ContainerFact]
     public async Task Users_are_found_through_links_and_a_token_cannot_make_one_root()
     {
         TestArchive[] layers =
