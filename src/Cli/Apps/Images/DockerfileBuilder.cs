@@ -26,12 +26,25 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
         if (DockerfileVariables.OfferedIn(environment) is { Count: > 0 } offered)
             build = DockerfileVariables.AddTo(build, await File.ReadAllTextAsync(file, cancel), offered);
         var (tool, program) = await FindToolAsync(cancel);
-        var shell = new BuildShell(build.Context, say);
+        var name = build.Inline is null ? Path.GetRelativePath(build.Context, file) : "the inline Dockerfile";
+        using var input = await BuildahInput.PrepareAsync(build, file, ImagePlatform.ForDocker(platform), program,
+            tool == Buildah, words => new BuildShell(build.Context, say).RunAsync(Line([program, .. words]), cancel),
+            cancel);
+        if (input?.Faults.FirstOrDefault() is { } fault)
+            throw new CliException(ExitCode.Failed, BuildShell.Failed, $"{name}:{fault}");
+        foreach (var warning in input?.Warnings ?? [])
+            say($"warning: {name}:{warning}");
+        var shell = new BuildShell(build.Context, line =>
+        {
+            if ((input is null ? line : input.Log.Translate(line)) is { } shown)
+                say(shown);
+        });
         // The default format of podman and buildah drops HEALTHCHECK. Variables also reach a podman named docker.
         (shell.Variables["BUILDAH_FORMAT"], shell.Variables["BUILDAH_LAYERS"]) = (Docker, "true");
         // The next build of this file takes over the tag, which leaves this image to `image prune`.
         var tag = "localhost/quil-build:" + ImageCache.KeyOf($"{build.Context} {build.Dockerfile} {build.Target}");
-        List<string> words = [program, "build", "--platform", ImagePlatform.ForDocker(platform), "-t", tag, "-f", file];
+        List<string> words = [program, "build", "--platform", ImagePlatform.ForDocker(platform), "-t", tag];
+        words.AddRange(input?.Options ?? ["-f", file]);
         // A concurrent build with other arguments can move the tag, so the image is saved by its id.
         using var idFile = cache.NewFile();
         words.AddRange("--iidfile", idFile.Path);
@@ -39,11 +52,40 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
             words.AddRange("--target", target);
         if (build.Network is { } network)
             words.AddRange("--network", network);
-        await shell.RunAsync($"{Line(words)} {HiddenArguments(build, shell)}.", cancel);
+        foreach (var (index, (secret, value)) in build.Secrets.Index())
+        {
+            shell.Variables[$"QUIL_SECRET_{index}"] = value;
+            words.AddRange("--secret", $"id={secret},env=QUIL_SECRET_{index}");
+        }
+        try
+        {
+            await RunAsync(shell, $"{Line(words)} {HiddenArguments(build, shell)}.", input?.Log, cancel);
+        }
+        catch (CliException e) when (input?.Log is { Current: { } failed } log)
+        {
+            if (log.Note is { } note)
+                say(note);
+            throw new CliException(e.ExitCode, e.Code,
+                $"{name}:{failed.Line}: the step `{log.Summary}` failed; nothing was deployed");
+        }
         var id = (await File.ReadAllTextAsync(idFile.Path, cancel)).Trim().Split(':')[^1];
         await shell.RunAsync(Line(tool == Buildah
             ? [program, "push", "--quiet", id, $"docker-archive:{archive}"]
             : [program, "save", "-o", archive, id]), cancel);
+    }
+
+    static async Task RunAsync(BuildShell shell, string command, BuildahLog? log, CancellationToken cancel)
+    {
+        try
+        {
+            await shell.RunAsync(command, cancel);
+        }
+        catch (CliException) when (log is { LacksHistory: true })
+        {
+            shell.Say("note: a base image has no history, so this Buildah starts again without its cache of layers");
+            shell.Variables["BUILDAH_LAYERS"] = "false";
+            await shell.RunAsync(command, cancel);
+        }
     }
 
     static string Line(IEnumerable<string> words) => string.Join(

@@ -58,5 +58,8 @@ abstract record ImageSource
         public string? Network { get; init; }
 
         public IReadOnlyDictionary<string, string> Args { get; init; } = new Dictionary<string, string>();
+
+        /// <summary>The values that <c>RUN --mount=type=secret</c> can ask for, by id.</summary>
+        public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();
     }
 }

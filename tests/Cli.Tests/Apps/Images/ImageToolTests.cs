@@ -47,10 +47,7 @@ public sealed class ImageToolTests : IDisposable
     public async Task Buildah_builds_a_Dockerfile_with_its_owners_and_settings_if_docker_has_no_engine()
     {
         _user.Write("docker", "#!/bin/sh\nexit 1");
-        _user.Write("buildah", $"""
-            #!/bin/sh
-            exec buildah --root {_user.Home}/store --runroot {_user.Home}/run --storage-driver vfs "$@"
-            """);
+        InstallBuildah();
         _user.Write("my app/Dockerfile", """
             FROM scratch AS wanted
             ARG WORD
@@ -82,6 +79,54 @@ public sealed class ImageToolTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(2), config.Health.Interval);
         Assert.Contains(ImageDeveloper.FilesOf(image), file => file is { Path: "file", Uid: 70, Gid: 71 });
     }
+
+    [ClientFact("type buildah && [ $(id -u) = 0 ]")]
+    public async Task Buildah_builds_here_documents_and_mounts_and_notices_a_changed_file()
+    {
+        InstallBuildah();
+        await ShellAsync("mkdir -p app/shell; cp -L --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') app/shell");
+        _user.Write("app/.dockerignore", "ignored");
+        _user.Write("app/ignored", "");
+        _user.Write("app/Dockerfile", """
+            FROM scratch AS shell
+            COPY --link shell /
+            FROM shell
+            WORKDIR /work
+            ARG A=1 B=2
+            COPY <<EOF first
+            $A$B
+            EOF
+            RUN --mount=target=src,rw --mount=type=secret,id=key,env=KEY <<EOF
+            #!/bin/sh -e
+            test ! -e src/ignored -a "$KEY" = hunter2
+            echo changed >src/page
+            EOF
+            FROM shell
+            RUN --mount=source=page,target=/page --mount=from=1,source=/work,target=/work <<EOF
+            read -r page </page; read -r first </work/first
+            : >"/$page-$first"
+            exit ${page#page}
+            EOF
+            """);
+        var source = new ImageSource.Build($"{_user.Home}/app")
+        { Secrets = new Dictionary<string, string> { ["key"] = "hunter2" } };
+
+        var page = _user.Write("app/page", "page0\n");
+        Assert.Contains(ImageDeveloper.FilesOf(await _user.ImportAsync(source)), file => file.Path == "page0-12");
+        Assert.Equal("page0\n", await File.ReadAllTextAsync(page));
+        Assert.DoesNotContain("hunter2", _user.Log);
+
+        _user.Write("app/page", "page3\n");
+        var failure = await Assert.ThrowsAsync<CliException>(() => _user.ImportAsync(source));
+        Assert.StartsWith("Dockerfile:15: the step `RUN --mount=source=page", failure.Message);
+        Assert.DoesNotContain("read -r", _user.Log);
+    }
+
+    void InstallBuildah() => _user.Write("buildah", $"""
+        #!/bin/sh
+        export BUILDAH_ISOLATION=chroot
+        exec buildah --root {_user.Home}/store --runroot {_user.Home}/run --storage-driver vfs "$@"
+        """);
 
     static string Token(X509Certificate2 signer)
     {

@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Follows Buildah's output, and puts the user's instructions in place of rewritten ones.</summary>
+sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
+{
+    const string ErrorStart = "Error: building at STEP \"", ErrorMiddle = "\": ";
+    const int SummaryCharsMax = 100;
+
+    /// <summary>Flags that no rewriting replaces, with the first version that has each.</summary>
+    static readonly (string Flag, Version Since)[] LaterFlags
+        = [("--checksum", new(1, 33)), ("--exclude", new(1, 38)), ("--parents", new(1, 40))];
+
+    Instruction? _written;
+    int? _errorLinesLeft;
+
+    /// <summary>The user's instruction that has begun last; null before the first.</summary>
+    public Instruction? Current { get; private set; }
+
+    public string Summary => Current?.Text is { Length: > SummaryCharsMax } text ? $"{text[..SummaryCharsMax]}..."
+        : $"{Current?.Text}";
+
+    /// <summary>Null unless this version of Buildah lacks a flag of <see cref="Current"/>.</summary>
+    public string? Note => (
+        from later in LaterFlags
+        where buildah < later.Since && Current?.Flags.Select(Instruction.NameOf).Contains(later.Flag) == true
+        select $"note: {later.Flag} needs Buildah {later.Since}, and this is {buildah}; do without it, or install a "
+            + "newer one, which quil.builds.buildah names on a member").FirstOrDefault();
+
+    /// <summary>Buildah 1.28 cannot add several layers to a base image that has no history.</summary>
+    public bool LacksHistory { get; private set; }
+
+    bool IsRewritten => _written?.Text != Current?.Text;
+
+    /// <returns>Null to leave the line out.</returns>
+    public string? Translate(string line)
+    {
+        // For an unknown instruction, Buildah dumps its own state, with the values of all variables.
+        line = line.Split(" &imagebuilder.Step{")[0];
+        LacksHistory |= line.Contains("internal error: history lists", StringComparison.Ordinal);
+        if (Step().Match(line) is { Success: true } step && Find(step) is var (written, origin))
+        {
+            (_written, Current) = (written, origin);
+            // The steps of an added stage keep their own text.
+            return IsRewritten && (written.Keyword == origin.Keyword || origin.Keyword != "RUN")
+                ? step.Value + origin.Text : line;
+        }
+        // The error quotes the whole instruction, with the line breaks of its script.
+        if (IsRewritten && line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
+            _errorLinesLeft = _written!.Json?.Sum(static word => word.Count('\n')) ?? 0;
+        if (_errorLinesLeft is null)
+            return line;
+        if (_errorLinesLeft-- > 0)
+            return null;
+        _errorLinesLeft = null;
+        return line.IndexOf(ErrorMiddle, StringComparison.Ordinal) is >= 0 and var cause
+            ? ErrorStart + Summary + line[cause..] : line;
+    }
+
+    (Instruction Written, Instruction Origin)? Find(Match step)
+    {
+        var stage = step.Groups[1].Success ? int.Parse(step.Groups[1].Value, CultureInfo.InvariantCulture) : 1;
+        var number = int.Parse(step.Groups[2].Value, CultureInfo.InvariantCulture);
+        return file.AllStages.ElementAtOrDefault(stage - 1)?.Steps is { } steps && number <= steps.Count
+            ? steps[number - 1] : null;
+    }
+
+    [GeneratedRegex(@"^(?:\[([0-9]{1,4})/[0-9]+\] )?STEP ([1-9][0-9]{0,4})(?:/[0-9]+)?: ")]
+    private static partial Regex Step();
+}
