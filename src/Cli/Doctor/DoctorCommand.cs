@@ -13,7 +13,8 @@ static class DoctorCommand
             findings.AddRange(MachineChecks.Run(home).Where(
                 machine => machine.Health != Health.Ok || network.All(found => found.Check != machine.Check)));
             findings.Add(await MachineChecks.AppsAsync());
-            findings.AddRange(await MachineChecks.ProcessesAsync(cancel));
+            findings.AddRange(await MachineChecks.ProcessesAsync(
+                NetworkChecks.FindBuildSettings(home, context.Environment), cancel));
             findings.AddRange(network);
             context.Printer(parsed).List(findings, FindingJson.Default.Finding,
                 new("CHECK", static f => f.Check), new("STATE", static f => f.Health.ToString().ToLowerInvariant()),

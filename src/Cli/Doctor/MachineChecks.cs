@@ -1,3 +1,4 @@
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
@@ -29,8 +30,8 @@ static class MachineChecks
             : Finding.Warning(check, "built without npm, so it cannot run JavaScript", JavaScriptFiles.Remedy);
     }
 
-    /// <summary>Starts a real sandbox and tries a mount, as the user who runs the command.</summary>
-    public static async Task<Finding[]> ProcessesAsync(CancellationToken cancel)
+    /// <summary>Starts a real sandbox, and tries a mount and a build, as the user who runs the command.</summary>
+    public static async Task<Finding[]> ProcessesAsync(BuildSettings? builds, CancellationToken cancel)
     {
         if (!OperatingSystem.IsLinux())
             return [Processes(await NoSandbox.NeedsLinux.SupportAsync(cancel))];
@@ -44,7 +45,8 @@ static class MachineChecks
                 return [Processes(support)];
             var stacks = Stacks(support.ContainerProblem ?? await sandbox.FindNetworkProblemAsync(cancel));
             Finding[] runtime = support.ContainerProblem is null ? [Runc(await sandbox.FindRuncAsync(cancel))] : [];
-            return [Processes(support), Volumes(await volumes.FindProblemAsync(cancel)), stacks, .. runtime];
+            var build = await BuildCheck.RunAsync(sandbox, support.ContainerProblem, builds, cancel);
+            return [Processes(support), Volumes(await volumes.FindProblemAsync(cancel)), stacks, .. runtime, build];
         }
         finally
         {
@@ -73,7 +75,7 @@ static class MachineChecks
         ? Finding.Warning("runc", $"{problem}, so {RuncSupport.Loss}", RuncSupport.Remedy)
         : Finding.Good("runc", "starts containers");
 
-    static Finding Warning(string check, string problem, string defaultRemedy)
+    public static Finding Warning(string check, string problem, string defaultRemedy)
     {
         var (cause, remedy) = ErrorText.Split(problem);
         return Finding.Warning(check, cause, remedy ?? defaultRemedy);

@@ -67,6 +67,23 @@ static class NetworkChecks
         return findings;
     }
 
+    /// <returns>Those of the home's last node; null if it has none, or they cannot be read.</returns>
+    public static BuildSettings? FindBuildSettings(string home, Func<string, string?> environment)
+    {
+        try
+        {
+            if (DevnetFile.Read(home)?.Nodes is not [.., var node])
+                return null;
+            string[] site = ServerHome.Is(home) && File.Exists(ServerHome.SiteFile) ? [ServerHome.SiteFile] : [];
+            return SettingsLoader.Read(SettingsLoader.LoadTree([node.ConfigFile, .. site], [], environment))
+                .Apps.Builds;
+        }
+        catch (Exception e) when (e is SetupException or SettingsException or HoconException or IOException)
+        {
+            return null;
+        }
+    }
+
     static async Task<Finding?> LevelAsync(IEnumerable<NodeLayout> running, CancellationToken cancel)
     {
         foreach (var node in running)

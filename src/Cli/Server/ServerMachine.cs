@@ -1,3 +1,4 @@
+using QuilActors.Cli.Doctor;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Server;
@@ -38,7 +39,7 @@ static class ServerMachine
     {
         if (!File.Exists(StacksFile))
         {
-            yield return "install bubblewrap, buildah, git, iproute2, runc, tini and uidmap, if they are missing";
+            yield return "install bubblewrap, buildah, git, iproute2, runc, tini, uidmap and zstd, if they are missing";
             yield return $"give the user {ServerHome.User} a range of ids in /etc/subuid and /etc/subgid";
             yield return $"let the service run process apps and stacks, in {StacksFile}";
         }
@@ -72,6 +73,12 @@ static class ServerMachine
                 $"in a container, apply {KernelFile} from its host; then repeat this command");
         }
     }
+
+    /// <summary>Call this after <see cref="ChangeAsync"/>.</summary>
+    /// <returns>Null unless AppArmor keeps Dockerfiles from building.</returns>
+    public static async Task<Finding?> FindBuildProblemAsync(CancellationToken cancel)
+        => !File.Exists(UserNamespaces.Path) ? null : await AppArmorProfile.FindBuildProblemAsync(
+            File.Exists(AppArmorProfile.Path), words => SystemTool.RunAsync(words, cancel));
 
     /// <summary>Gives the node what root has written into its home. Images' files keep their subordinate ids.</summary>
     public static Task HandOverFilesAsync(CancellationToken cancel) => SystemTool.RunAsync(

@@ -57,6 +57,8 @@ sealed class ServerSetup(CliContext context)
         var run = $"run a node as the user {ServerHome.User}, open to others on the ports {string.Join(", ", open)}";
         await ConfirmAsync(parsed, [.. ServerMachine.Plan(), run, .. steps], cancel);
         await ServerMachine.ChangeAsync(cancel);
+        if (await ServerMachine.FindBuildProblemAsync(cancel) is { } problem)
+            Report(parsed, [problem]);
     }
 
     /// <summary>Writes the settings, and starts the node. A running node restarts only if they have changed.</summary>

@@ -11,11 +11,14 @@ sealed record NestingPlan(IdRange Ids, string[] Unshare)
 {
     const int Others = ServiceRules.IdCount - 1;
 
-    /// <summary>For bubblewrap: the capabilities that map the ids, and the folders that Buildah expects.</summary>
+    /// <summary>For bubblewrap: the capabilities that map the ids.</summary>
+    public static readonly string[] Capabilities
+        = ["--cap-add", "CAP_SETUID", "--cap-add", "CAP_SETGID", "--cap-add", "CAP_SETFCAP"];
+
+    /// <summary>Those, and the folders that Buildah expects.</summary>
     public static readonly string[] Options =
     [
-        "--cap-add", "CAP_SETUID", "--cap-add", "CAP_SETGID", "--cap-add", "CAP_SETFCAP",
-        "--dir", "/sys", "--symlink", "/tmp", "/var/cache", "--symlink", "/tmp", "/var/lib/containers",
+        .. Capabilities, "--dir", "/sys", "--symlink", "/tmp", "/var/cache", "--symlink", "/tmp", "/var/lib/containers",
     ];
 
     /// <summary>Put before the command. Only a process outside a namespace can give it several ids. The path begins

@@ -21,4 +21,17 @@ public sealed class AppArmorProfileTests
 
         Assert.Equal((failing is null, last), (works, programs[^1]));
     }
+
+    [Fact]
+    public async Task A_profile_that_denies_capabilities_below_bubblewrap_is_named()
+    {
+        Assert.True(await AppArmorProfile.TryInstallAsync(DenyCapabilities));
+        var problem = await AppArmorProfile.FindBuildProblemAsync(hasProfile: true, DenyCapabilities);
+
+        Assert.Contains("bwrap-userns-restrict", problem!.Fix);
+        Assert.Null(await AppArmorProfile.FindBuildProblemAsync(hasProfile: true, _ => Task.CompletedTask));
+
+        static Task DenyCapabilities(string[] words) => words.SkipWhile(one => one != "bwrap").Contains("mount")
+            ? throw new CliException(ExitCode.Failed, "ToolFailed", "") : Task.CompletedTask;
+    }
 }
