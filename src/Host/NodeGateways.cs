@@ -77,7 +77,8 @@ sealed class NodeGateways(
         var admin = BuildAdmin(node, metrics) with
         { Mqtt = mqtt, Apps = platform, Handover = handover, Certificates = tls.Renewer };
         var follower = FollowSettings(ref admin);
-        system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!), "usage");
+        system.ActorOf(UsageActor.Props(actors.Net, admin.MeasureUsage!, apps.Ports), "usage");
+        ports.Feed.ReplacedLibrary = new ReplacedLibraries(TimeProvider.System).Find;
         var builder = apps.CreateBuildMachine();
         var git = Own(new GitGateway(admin, apps.Ports, builder));
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);

@@ -132,6 +132,7 @@ sealed class HealthProbes(
             BackupProblem = _backups is { } plan ? BackupStatus.Problems(plan, Clock.Now(system)).FirstOrDefault()
                 : null,
             SettingsIssues = [.. feed.SettingsIssues?.Invoke() ?? []],
+            ReplacedLibrary = feed.ReplacedLibrary?.Invoke(),
             TokenExpires = TokenExpiry.Next(_tokens, Clock.Now(system).UnixMilliseconds),
             LastBackupMs = _backups?.State.Last?.Time ?? 0,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),

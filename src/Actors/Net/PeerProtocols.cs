@@ -64,6 +64,10 @@ static class PeerProtocols
     public static readonly PeerProtocol<RequestParts, ServerUsage?> Usage = new("/quilactors/usage/1", Members,
         1, 16 << 10, static request => request, static bytes => ServerUsage.Decode(bytes.Span));
 
+    /// <summary>An empty request, answered with whether the member can run volumes and stacks.</summary>
+    public static readonly PeerProtocol<RequestParts, StackSupport?> Stacks = new("/quilactors/stacks/1", Members,
+        1, 1, static request => request, static bytes => StackSupport.Decode(bytes.Span));
+
     /// <summary>One byte, answered with the member's health and its addresses for visitors.</summary>
     public static readonly PeerProtocol<RequestParts, ServerHealth?> Health = new("/quilactors/health/1", Members,
         1, ServerHealth.BytesMax, static request => request, static bytes => ServerHealth.Decode(bytes.Span))
@@ -145,7 +149,7 @@ static class PeerProtocols
     [
         Replication, Steward, Table, Apps, AppHttp, Audit, Keys, Witness, Sync, Clock, Discovery, DuplicateKey, Locate,
         Trail, ContactCard, PreKey, Session, Mix, Holder, Market, Usage, Payments, Evict, Join, Health, Logs,
-        Reachability,
+        Reachability, Stacks,
         .. Enumerable.Range(ChainLevel.Initial + 1, ChainLevel.Highest - ChainLevel.Initial).Select(Level),
     ]).ToFrozenDictionary(static protocol => protocol.Id);
 

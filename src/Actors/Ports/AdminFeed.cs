@@ -24,6 +24,14 @@ public sealed class AdminFeed
     volatile IReadOnlyList<DeadLetterView> _deadLetters = [];
     volatile IReadOnlyList<ReorgView> _reorgs = [];
     volatile Func<IEnumerable<HealthIssue>>? _settingsIssues;
+    volatile Func<string?>? _replacedLibrary;
+
+    /// <inheritdoc cref="HealthFacts.ReplacedLibrary"/>
+    internal Func<string?>? ReplacedLibrary
+    {
+        get => _replacedLibrary;
+        set => _replacedLibrary = value;
+    }
 
     /// <summary>Null unless the node follows shared settings.</summary>
     internal Func<IEnumerable<HealthIssue>>? SettingsIssues

@@ -47,7 +47,15 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             context.Say(parsed, $"the app needs another node than this one: {problem}");
         using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check, Log), folder, Log);
         var build = await BuildAsync(folder, stack, check, cancel);
+        var importedArchive = check.ImportsArchive && build.ArchiveName is not null;
         check = await CheckAsync(build, cancel);
+        // Only the built image shows whether it needs a volume that no member can give it.
+        if (importedArchive && !check.ImportsArchive)
+        {
+            context.Say(parsed, "no member can keep the image's VOLUME paths, so it runs without them; "
+                + "`quil doctor` says what a machine lacks");
+            check = await CheckAsync(build = await BuildAsync(folder, stack, check, cancel), cancel);
+        }
         Services = plan.Compose is null ? AddOnsOf(check) : build.Process.Stack!.Services;
         printer.SayServices(plan, Services);
         if (check.LacksPythonPackage == true)

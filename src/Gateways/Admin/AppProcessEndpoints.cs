@@ -37,20 +37,24 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         => long.TryParse(http.PathValue(AppProcessRoutes.Rollout), CultureInfo.InvariantCulture, out var id) && id > 0
             ? id : throw AdminException.BadRequest("a rollout is a positive number");
 
-    static async Task<AppManifest> ReadBuildAsync(HttpContext http, AppPlatform apps, Stream json)
+    async Task<AppManifest> ReadBuildAsync(HttpContext http, AppPlatform apps, Stream json)
     {
         var build = await AdminRequest.ReadJsonAsync(
             json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
         var manifest = build?.IsComplete() == true
-            ? await apps.ProcessDeployer.ResolveAsync(build, http.RequestAborted, AdminCaller.Of(http).Build)
+            ? await apps.ProcessDeployer.ResolveAsync(
+                build, MayRunAsync, http.RequestAborted, AdminCaller.Of(http).Build)
             : throw AdminException.BadRequest("a build is a JSON object with name and process, and without nulls");
         // A deploy token can add no port, and must not learn which are in use.
         if (AdminCaller.Of(http).Token?.App is null)
             apps.RequireTcpPorts(manifest);
         return manifest;
+
+        async Task<bool> MayRunAsync(AppProcess process) => await new ServerSurvey(context)
+            .MayRunAsync(process, await apps.FindStackSupportAsync(http.RequestAborted));
     }
 
-    static async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
+    async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
     {
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
         var missing = await apps.ProcessDeployer.CheckAsync(http.Deployer(), manifest, http.RequestAborted);
@@ -60,7 +64,8 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         {
             HasVolume = manifest.Process.HasVolumes,
             TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
-            ImportsArchive = await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
+            ImportsArchive = !ImageStack.HasEarlierLayout(manifest.Process)
+                && await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
             LacksPythonPackage = support is null ? null : RuntimeMatch.LacksPythonPackage(manifest.Process, support),
             TakesOutbound = true,
             Platform = support?.Platform,
@@ -83,7 +88,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             ?? throw AdminException.BadRequest($"{name} is the app's own process; {otherwise}");
     }
 
-    static async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
+    async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
     {
         var malformed = AdminException.BadRequest("the body must be multipart/form-data that begins with `build`");
         var boundary = HeaderUtilities.RemoveQuotes(http.Request.GetTypedHeaders().ContentType?.Boundary ?? "");

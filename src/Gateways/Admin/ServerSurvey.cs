@@ -4,6 +4,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
@@ -11,7 +12,7 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Asks the current members about their machines. It needs no majority.</summary>
 sealed class ServerSurvey(AdminContext context)
 {
-    static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(5), TrialTimeout = TimeSpan.FromSeconds(30);
 
     public async Task<ServerView[]> RunAsync()
     {
@@ -26,6 +27,20 @@ sealed class ServerSurvey(AdminContext context)
                 && !standing.KeyHistory.Excludes(member.PublicKey)
             select ViewAsync(context.Views.NameOrAddress(member.Address), member.PublicKey, member.State, peers));
         return [.. servers.OrderBy(static one => one.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Whether some member may be able to run an app with volumes. One that does not answer counts as able.
+    /// </summary>
+    public async Task<bool> MayRunAsync(AppProcess process, StackSupport own)
+    {
+        if (own.Suits(process))
+            return true;
+        var answers = await Task.WhenAll(
+            from server in await RunAsync()
+            where !server.IsSelf
+            select PeerProtocols.Stacks.AskAsync(
+                context.Actors.Net, PeerId.FromEd25519(server.PublicKey.ToArray()), default, TrialTimeout));
+        return Array.Exists(answers, one => one?.Suits(process) != false);
     }
 
     async Task<ServerView> ViewAsync(string name, Bytes32 key, MemberState state, PeerList peers)

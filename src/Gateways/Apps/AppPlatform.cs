@@ -60,6 +60,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public IProcessSandbox? Sandbox => ports.Processes?.Value.Sandbox;
 
+    public Task<StackSupport> FindStackSupportAsync(CancellationToken cancel) => ports.FindStackSupportAsync(cancel);
+
     public AppsClient Client => field ?? Create(ref field, () => new AppsClient(node.Os, ports));
 
     public AppFiles Files => field ?? Create(ref field, () => new AppFiles(node.Files, Buffers, node.Time));

@@ -74,6 +74,9 @@ sealed record HealthFacts
 
     public IReadOnlyList<HealthIssue> SettingsIssues { get; init; } = [];
 
+    /// <summary>A library that the node still uses, although an update has replaced it; null for none.</summary>
+    public string? ReplacedLibrary { get; init; }
+
     /// <summary>The end of an admin token, if one is near.</summary>
     public DateTimeOffset? TokenExpires { get; init; }
 

@@ -97,6 +97,9 @@ static class HealthModel
             yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
         foreach (var issue in facts.SettingsIssues.Concat(facts.AlertIssues))
             yield return issue;
+        if (facts.ReplacedLibrary is { } library)
+            yield return Warning(Release, $"a restart is due, because an update has replaced {library}",
+                "restart one server at a time with `systemctl restart 'quil@*'`, and wait until it is ready again");
         if (facts.TokenExpires is { } end)
             yield return Warning(Token, $"an admin token expires on {end:u}", "find it in `quil admin-token ls`, "
                 + "replace it with `quil admin-token create`, and end it with `quil admin-token revoke`");

@@ -29,6 +29,7 @@ public sealed class HealthModelTests
     [Fact]
     public void Warnings_leave_a_node_ready()
     {
+        Expect(true, "release", new() { ReplacedLibrary = "libssl.so.3" });
         Expect(true, "quorum", new() { ActiveMembers = 4, Unreachable = ["n4"] });
         Expect(true, "shards", new() { Lag = Minute });
         Expect(true, "learner", new() { State = new(StateCheck.Confirmed, StateParts.Finality | StateParts.Chat) });

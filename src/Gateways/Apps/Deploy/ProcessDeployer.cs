@@ -21,7 +21,9 @@ sealed class ProcessDeployer(
     const long ArchiveBytesMax = (long)FilesLimits.ObjectBytesMax;
 
     /// <summary>The manifest that a deploy of this build would have now.</summary>
-    public async Task<AppManifest> ResolveAsync(ProcessBuild build, CancellationToken cancel, BuildClaim? claim = null)
+    /// <param name="mayRun">Whether some member can run an app with these volumes.</param>
+    public async Task<AppManifest> ResolveAsync(
+        ProcessBuild build, Func<AppProcess, Task<bool>> mayRun, CancellationToken cancel, BuildClaim? claim = null)
     {
         CheckArchives(build.Process.Archives);
         foreach (var service in build.Process.Stack?.Services ?? [])
@@ -30,8 +32,9 @@ sealed class ProcessDeployer(
             foreach (var archive in service.AllArchives())
                 CheckArchives([archive]);
         }
-        var manifest = build.Resolve(
-            await FindLiveAsync(build.Name, cancel), parseConf, claim?.IsOpenByDefault == true, FlagAdvice.Of(claim));
+        var live = await FindLiveAsync(build.Name, cancel);
+        var manifest = await ImageStack.ResolveAsync(build, live?.Process, mayRun,
+            one => one.Resolve(live, parseConf, claim?.IsOpenByDefault == true, FlagAdvice.Of(claim)));
         if (VolumeRules.IsUsedBy(manifest))
             await RequireVolumesAsync(cancel);
         return manifest;

@@ -152,6 +152,28 @@ public sealed class DeployPlanTests : ComposeTest
     }
 
     [Theory]
+    [InlineData("box.tar", "", true, true, "stack /srv")]
+    [InlineData("box.tar", "", true, false, "earlier")]
+    [InlineData("box.tar", "", false, true, "earlier")]
+    [InlineData("box.tar", "database = on", true, false, "instances /srv")]
+    [InlineData("box.tar", "database = on", false, false, "earlier")]
+    [InlineData("box.tar", "volume = \"/srv\"", false, false, "stack /srv")]
+    [InlineData("box:1", "", false, false, "stack /srv")]
+    public async Task An_archive_runs_without_its_VOLUME_where_no_member_can_keep_it(
+        string source, string conf, bool hasVolumes, bool hasServices, string layout)
+    {
+        Write("shop/box.tar", $"shop/app.conf|{conf}");
+        var build = BuildOf(source == "box.tar" ? $"{Shop}/{source}" : source, "/srv");
+        var member = StackSupport.Decode(new StackSupport(hasVolumes, hasServices).Encode())!;
+
+        var process = (await ImageStack.ResolveAsync(build, live: null, one => Task.FromResult(member.Suits(one)),
+            one => one.Resolve(live: null, AppConf.Parse))).Process!;
+
+        Assert.Equal(layout, ImageStack.HasEarlierLayout(process) ? "earlier" : LayoutOf(process));
+        Assert.Equal(layout == "earlier", DiscardedFiles.Warnings(process, []) is [_]);
+    }
+
+    [Theory]
     [InlineData("table")]
     [InlineData("json")]
     public async Task A_dry_run_needs_no_node_and_shows_secrets_only_on_request(string format)
@@ -172,12 +194,14 @@ public sealed class DeployPlanTests : ComposeTest
     static string LayoutOf(AppProcess process)
         => string.Join(' ', ImageStack.VolumesOf(process).Prepend(process.Stack is null ? "instances" : "stack"));
 
-    AppProcess WithImage(string source, string declared, AppProcess? live)
+    AppProcess WithImage(string source, string declared, AppProcess? live) => BuildOf(source, declared)
+        .Resolve(live is null ? null : new() { Name = "shop", Process = live }, AppConf.Parse).Process!;
+
+    ProcessBuild BuildOf(string source, string declared)
     {
         var draft = Plan(flags: new("shop", Image: source)).Project.Draft;
         var image = new ImageConfig([], ["serve"], new Dictionary<string, string>(), "/", null, "linux-x64");
-        draft = draft with { Process = draft.Process with { Web = null, Image = image with { Volumes = [declared] } } };
-        return draft.Resolve(live is null ? null : new() { Name = "shop", Process = live }, AppConf.Parse).Process!;
+        return draft with { Process = draft.Process with { Web = null, Image = image with { Volumes = [declared] } } };
     }
 
     async Task<string> DryRunAsync(params string[] arguments)

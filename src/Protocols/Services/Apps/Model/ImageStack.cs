@@ -34,6 +34,20 @@ static class ImageStack
         };
     }
 
+    /// <summary>Gives an archive the layout of 0.5.0 if only its VOLUME needs a volume, and no member has one. That
+    /// layout needs neither FUSE nor subordinate ids.</summary>
+    /// <param name="mayRun">Whether some member can run an app with these volumes.</param>
+    public static async Task<AppManifest> ResolveAsync(
+        ProcessBuild build, AppProcess? live, Func<AppProcess, Task<bool>> mayRun,
+        Func<ProcessBuild, AppManifest> resolve)
+    {
+        var manifest = resolve(build);
+        return build is { ArchiveName: not null, ImageReference: null } && manifest.Process!.HasVolumes
+            && live?.HasVolumes != true
+            && resolve(build with { ArchiveName = null }) is { Process.HasVolumes: false } earlier
+            && !await mayRun(manifest.Process) ? earlier : manifest;
+    }
+
     /// <summary>Whether it runs an archive as 0.5.0 did: its user owns root's files, and no VOLUME is kept.</summary>
     public static bool HasEarlierLayout(AppProcess? live) => live is { Image: not null, ImageReference: null };
 
