@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Tests the x64 artifacts on a minimal Debian without .NET or npm: an ordinary user unpacks the archive and runs the README's first
-# minute. Then the package is installed, run and purged, and the user deploys a process app, and one with a volume.
+# Tests the x64 artifacts on a minimal Debian 13 and 12 without .NET or npm: an ordinary user unpacks the archive and runs the
+# README's first minute. Then the package is installed, run and purged, and the user deploys a process app, and one with a volume.
+# Finally, the package's node builds and runs a Dockerfile and a stack from `git push`.
 # It needs root, debootstrap and /dev/fuse, and uses its own network namespace.
-#   eng/release/check.sh DIR
+#   eng/release/check.sh DIR    SYSTEMS="trixie bookworm"
 set -euo pipefail
 
 runtimes=(bubblewrap nodejs npm)
@@ -66,16 +67,82 @@ without_openssl() {
   grep 'apt install libssl3' <(env /home/user/quil-*/quil --version 2>&1)
 }
 
+install_cached() { DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-download --no-install-recommends "$@" >/dev/null; }
+
+recommended() { dpkg-deb --field "$1"/quil_*_amd64.deb Recommends | tr -d ,; }
+
+start_unit() { # options of setpriv
+  read -ra start < <(sed -n 's/%i/n1/; s/^ExecStart=//p' /lib/systemd/system/quil@.service)
+  HOME=/var/lib/quil setpriv --reuid quil --regid quil --clear-groups "$@" "${start[@]}" >/tmp/node.log &
+  until_ok curl -s --fail http://127.0.0.1:8601/readyz
+}
+
 package() {
   dpkg -i /release/quil_*_amd64.deb
   runuser -u quil -- quil init --home /var/lib/quil --nodes 1
-  read -ra start < <(sed -n 's/%i/n1/; s/^ExecStart=//p' /lib/systemd/system/quil@.service)
-  HOME=/var/lib/quil setpriv --reuid quil --regid quil --clear-groups --no-new-privs "${start[@]}" >/tmp/node.log &
-  until_ok curl -s --fail http://127.0.0.1:8601/readyz
+  start_unit --no-new-privs
   kill $!
   wait $!
   dpkg --purge quil
   [ -e /var/lib/quil/n1/node.key ]
+}
+
+push() { # app, token, the page that it must serve
+  git add .
+  git -c user.name=user -c user.email=user@example.org commit -qm "$1"
+  git push -o public "http://user:$2@localhost:8606/.quil/git/$1" main
+  [ "$(curl -sS --fail --retry 30 --retry-delay 1 "http://$1.localhost:8606")" = "$3" ]
+}
+
+pushed_apps() { # token
+  git init -qb main project
+  cd project
+  cp /bin/busybox .
+  echo mounted >page
+  cat >Dockerfile <<'END'
+# syntax=docker/dockerfile:1
+FROM scratch
+COPY --link busybox /bin/
+RUN ["/bin/busybox", "--install", "/bin"]
+WORKDIR /www
+RUN --mount=type=bind,source=page,target=page --mount=type=cache,target=/cache <<EOF
+cp page /cache
+cp /cache/page index.html
+EOF
+EXPOSE 8080
+STOPSIGNAL SIGKILL
+CMD ["httpd", "-f", "-p", "8080"]
+END
+  push single "$1" mounted
+  cat >compose.yaml <<'END'
+services:
+  back:
+    build: .
+    healthcheck: { test: [CMD, wget, -qO-, "http://localhost:8080"], interval: 1s }
+  web:
+    build: .
+    ports: ["8080"]
+    volumes: ["site:/site"]
+    depends_on: { back: { condition: service_healthy } }
+    command: [sh, -c, "echo $$(wget -qO- http://back:8080) twice >/site/index.html; exec httpd -f -p 8080 -h /site"]
+volumes: { site: {} }
+END
+  push stack "$1" 'mounted twice'
+}
+
+server() {
+  # As quil-enable-stacks does, this leaves out what those packages recommend in turn.
+  # shellcheck disable=SC2046
+  install_cached busybox-static $(recommended /release)
+  dpkg -i /release/quil_*_amd64.deb
+  quil-enable-stacks
+  QUIL_PROCESSES=on start_unit
+  local admin=(runuser -u quil -- quil --home /var/lib/quil) node=$! token
+  grep -E '^builds +ok' <("${admin[@]}" doctor | tee /dev/stderr)
+  token=$("${admin[@]}" admin-token create check --scope all -o json | sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
+  runuser -l user -c "/check.sh --step pushed_apps $token"
+  kill "$node"
+  wait "$node"
 }
 
 enter() { # root; chroot would forbid the user namespaces of sandboxes
@@ -87,15 +154,17 @@ enter() { # root; chroot would forbid the user namespaces of sandboxes
   mknod -m 666 run/fuse c 10 229 # as udev makes it on a real server
   mount --bind run/fuse dev/fuse
   mount -t proc proc proc
+  mount -t sysfs -o ro sysfs sys
   pivot_root . mnt
   hash -r
   umount -l /mnt
   useradd --create-home user
   runuser -l user -c '/check.sh --step first_minute'
   package
-  DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-download --no-install-recommends "${runtimes[@]}" >/dev/null
+  install_cached "${runtimes[@]}"
   runuser -l user -c '/check.sh --step ordinary_server'
   runuser -l user -c '/check.sh --step app_with_volume'
+  server
   without_openssl
 }
 
@@ -105,12 +174,17 @@ if [ "${1:-}" = --step ]; then
 fi
 [ -f "${1:-}/SHA256SUMS" ] || { echo "usage: $0 DIR, where eng/release.sh has filled DIR" >&2; exit 2; }
 (cd "$1" && sha256sum --check --quiet SHA256SUMS)
-root=$(mktemp -d)
-trap 'rm -rf --one-file-system "$root"' EXIT
-chmod 755 "$root"
-debootstrap --variant=minbase --include=ca-certificates,curl bookworm "$root" >/dev/null
-chroot "$root" sh -ec 'apt-get update -qq; apt-get install -qq --download-only --no-install-recommends "$@"' - "${runtimes[@]}"
-install -D -m 644 -t "$root/release" "$1"/quil-*-linux-x64.tar.gz "$1"/quil_*_amd64.deb
-install "$0" "$root/check.sh"
-env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin unshare --mount --net --pid --kill-child "$root/check.sh" --step enter "$root"
-echo passed
+work=$(mktemp -d)
+trap 'rm -rf --one-file-system "$work"' EXIT
+for system in ${SYSTEMS:-trixie bookworm}; do
+  root=$work/$system
+  debootstrap --variant=minbase --include=ca-certificates,curl "$system" "$root" >/dev/null
+  # shellcheck disable=SC2046
+  chroot "$root" sh -ec 'apt-get update -qq; apt-get install -qq --download-only --no-install-recommends "$@"' - \
+    "${runtimes[@]}" busybox-static $(recommended "$1")
+  install -D -m 644 -t "$root/release" "$1"/quil-*-linux-x64.tar.gz "$1"/quil_*_amd64.deb
+  install "$0" "$root/check.sh"
+  env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin unshare --mount --net --pid --kill-child "$root/check.sh" --step enter "$root"
+  rm -rf --one-file-system "$root"
+  echo "passed on $system"
+done

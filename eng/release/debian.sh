@@ -20,8 +20,9 @@ install -D eng/release/wait-for-clock.sh "$root/usr/libexec/quil-wait-for-clock"
 install -D eng/release/with-cgroup.sh "$root/usr/libexec/quil-with-cgroup"
 install -D -m 644 eng/release/apparmor "$root/usr/share/quil/apparmor"
 install -D -m 644 -t "$root/etc/quil" eng/release/site.conf
+install -D -m 644 eng/release/needrestart.conf "$root/etc/needrestart/conf.d/quil.conf"
 install -t "$root/DEBIAN" eng/release/{postinst,prerm,postrm}
-echo /etc/quil/site.conf >"$root/DEBIAN/conffiles"
+printf '%s\n' /etc/quil/site.conf /etc/needrestart/conf.d/quil.conf >"$root/DEBIAN/conffiles"
 sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" \
   eng/release/control >"$root/DEBIAN/control"
 dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$out" >/dev/null
