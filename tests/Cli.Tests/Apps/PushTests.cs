@@ -90,6 +90,20 @@ public sealed class PushTests(RunningNetwork network)
         await Tool.RunAsync(new ProcessStartInfo("node", arguments), 3 * Hang.Limit);
     }
 
+    [ProcessFact("chromium", "npm", "git", "python3")]
+    public async Task The_dashboard_creates_an_app_finds_why_it_broke_and_rolls_back_by_commit()
+    {
+        await using var app = new TestApp(network, "journey").Write(".gitignore", "");
+
+        string[] arguments =
+        [
+            ChromiumFactAttribute.ScriptOf("journey"), ChromiumFactAttribute.Playwright,
+            ChromiumFactAttribute.Browser!, (await network.MustAsync("dashboard")).Trim(),
+            Environment.GetEnvironmentVariable("QUIL_PICTURES") ?? "", await TokenAsync("journey", "all"), app.Folder,
+        ];
+        await Tool.RunAsync(new ProcessStartInfo("node", arguments), 3 * Hang.Limit);
+    }
+
     static (string, string) Basic(string pair)
         => ("Authorization", $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(pair))}");
 

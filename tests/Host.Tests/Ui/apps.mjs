@@ -1,19 +1,14 @@
-// Uses the Apps page with the apps of AppsPageTests. Arguments: path of playwright-core, path of the browser, address
+// Uses the pages of the apps of AppsPageTests. Arguments: path of playwright-core, path of the browser, address
 // with token, folder for pictures ("" for none).
 import assert from "node:assert/strict";
+import { markup, stepsOf } from "./app-pages.mjs";
 import { withBrowser } from "./browser.mjs";
 
 const [address, pictures] = process.argv.slice(4);
-const markup = "<img src=x onerror=alert(1)>";
 
 await withBrowser(async newPage => {
   const page = await newPage({ viewport: { width: 1280, height: 900 }, colorScheme: "dark" });
-  const errors = [];
-  page.on("pageerror", error => errors.push(String(error)));
-  const card = name => page.locator(".card", { has: page.getByRole("heading", { name, exact: true }) });
-  const see = (name, text) => card(name).getByText(text).filter({ visible: true }).first().waitFor();
-  const press = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
-  const row = card("Apps").locator("tr", { hasText: "page-shop" });
+  const { errors, card, see, dialog, press, follow, tab, act, look, deploy, head } = stepsOf(page, pictures);
 
   await page.goto(address);
   await see("Apps", / up$/);
@@ -23,48 +18,71 @@ await withBrowser(async newPage => {
   await page.waitForSelector(".page[data-state=ready]");
   assert.doesNotMatch(await card("Objects").innerText(), /quil-apps/);
   await page.click("nav a[href='/apps']");
-  await press("page-shop");
-  for (const [name, text] of [["Log", markup], ["Actors", markup], ["Oldest dead letters", markup],
-    ["Nodes", "Exception"], ["Versions", "2 (live)"], ["Triggers", "page-files/in/"], ["Jobs", "Succeeded"],
-    ["Settings", "env.API_KEY"]])
-    await see(name, text);
-  await row.getByText("3 of 3").waitFor();
-  assert.equal(await page.locator("main img").count(), 0);
-  assert.doesNotMatch(await page.content(), /canary/);
-
+  await see(page.locator(".app-row", { hasText: "page-shop" }), "3 of 3");
+  await follow(/^page-shop$/);
   await card("Usage").locator("canvas").nth(5).waitFor();
+  const expected = {
+    Overview: { Nodes: "Exception", Triggers: "page-files/in/", Jobs: "Succeeded" },
+    Data: { "Actors": markup, "Oldest dead letters": markup },
+    Variables: { "Variables": "API_KEY", "From app.conf": "LABEL" },
+    Settings: { "Live version": "env.CARTS" },
+    Logs: { Logs: markup },
+  };
+  for (const [name, cards] of Object.entries(expected)) {
+    await tab(name);
+    for (const [title, text] of Object.entries(cards))
+      await see(title, text);
+    assert.doesNotMatch(await page.content(), /canary/);
+    await look(`wasm-${name.toLowerCase()}`);
+  }
   for (const [text, found] of [["no such <line>", "No line matches"], ["<IMG", markup], ["", markup]]) {
-    await card("Log").getByRole("searchbox", { name: "search" }).fill(text);
+    await page.getByLabel("Search").fill(text);
     await page.keyboard.press("Enter");
-    await see("Log", found);
+    await see("Logs", found);
   }
 
-  for (const width of [390, 1280]) {
-    await page.setViewportSize({ width, height: 900 });
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
-    if (pictures) await page.screenshot({ path: `${pictures}/apps-${width}.png`, fullPage: true });
-  }
-
-  await press("make live");
-  await page.click("button[type=submit]");
-  await see("Versions", "1 (live)");
-  await press("disable", row);
-  await page.click("button[type=submit]");
+  await tab("Deploys");
+  await see(deploy("Version 2"), /^Live$/);
+  await act("Roll back: version 1");
+  await see(deploy("Version 1"), /^Live$/);
+  await tab("Settings");
+  await act("Disable: Stop serving");
+  await tab("Overview");
   await see("Triggers", "paused");
-  await press("enable", row);
-  await row.getByText("public").waitFor();
+  await press("Enable");
+  await see(head, "Running");
 
-  let release;
-  const held = new Promise(resolve => release = resolve);
-  await page.route(/\/apps\/page-site/, route => held.then(() => route.continue()));
-  await press("page-site");
-  for (const name of ["Nodes", "Log", "Versions", "Jobs"])
-    await see(name, "Loading…");
-  release();
-  for (const name of ["Log", "Triggers", "Actors", "Oldest dead letters", "Jobs"])
-    await see(name, /^No /);
+  // Neither an open dialog nor a late response of one app may reach the page of another.
+  const heldAt = async app => {
+    let release;
+    const held = new Promise(resolve => release = resolve);
+    await page.route(new RegExp(`/api/v1/apps/${app}`), route => held.then(() => route.continue()));
+    return release;
+  };
+  const open = path => page.evaluate(to => {
+    history.pushState(null, "", to);
+    dispatchEvent(new PopStateEvent("popstate"));
+  }, path);
+  await tab("Variables");
+  await press("Add variables");
+  const [releaseShop, releaseSite] = [await heldAt("page-shop"), await heldAt("page-site")];
+  const late = await page.waitForRequest(/apps\/page-shop/);
+  await open("/apps/page-site/variables");
+  await see("Variables", "Loading…");
+  assert.equal(await dialog.count(), 0);
+  releaseShop();
+  await late.response();
+  releaseSite();
+  await see("Variables", "No variables");
+  assert.doesNotMatch(await page.innerText("main"), /page-shop|API_KEY/);
   await page.goBack();
-  await card("page-shop").waitFor();
+  await see("Variables", "API_KEY");
+
+  for (const [path, text] of [["/apps?app=absent", "Nothing is deployed"], ["/apps?app=../members", "No app can"]]) {
+    await open(path);
+    await see(page.locator("main"), text);
+    assert.doesNotMatch(await page.innerText("main"), /page-s/);
+  }
 
   await page.click("nav a[href='/events']");
   await see("History", "version 2 of the app page-shop");

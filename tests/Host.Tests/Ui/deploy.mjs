@@ -1,12 +1,12 @@
-// Does the daily work on the Apps page. The arguments are those of apps.mjs, with an address without a token, and then
+// Does the daily work on an app's page. The arguments are those of apps.mjs, with an address without a token, and then
 // an admin token and an app that has data and two versions. Without an app, it deploys the Compose file that it pastes.
 // REPOSITORY may have the URL and the token of a Git repository to deploy.
 import assert from "node:assert/strict";
+import { markup, stepsOf } from "./app-pages.mjs";
 import { withBrowser } from "./browser.mjs";
 
 const [address, pictures, token, given] = process.argv.slice(4);
 const app = given ?? "pasted";
-const markup = "<img src=x onerror=alert(1)>";
 const compose = `services:
   web:
     image: busybox
@@ -19,123 +19,112 @@ const compose = `services:
 
 await withBrowser(async newPage => {
   const page = await newPage({ viewport: { width: 1280, height: 900 }, timezoneId: "UTC", ignoreHTTPSErrors: true });
-  const errors = [];
-  page.on("pageerror", error => errors.push(String(error)));
-  const card = name => page.locator(".card", { has: page.getByRole("heading", { name, exact: true }) });
-  const see = (name, text) => card(name).getByText(text).filter({ visible: true }).first().waitFor();
-  const press = (name, button) => card(name).getByRole("button", { name: button, exact: true }).first().press("Enter");
-
-  /** Types into the form that has the focus, with only the keyboard. A null leaves a field as it is. */
-  async function fill(...values) {
-    for (const value of values) {
-      if (value !== null) {
-        await page.keyboard.press("Control+a");
-        await page.keyboard.insertText(value);
-      }
-      await page.keyboard.press("Tab");
-    }
-    // A confirmation begins at its close button.
-    if (values.length === 0) await page.keyboard.press("Shift+Tab");
-    await page.keyboard.press("Enter");
-  }
-
-  async function look(name) {
-    for (const width of [390, 1280]) {
-      await page.setViewportSize({ width, height: 900 });
-      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, name);
-      await page.evaluate(() => scrollTo(0, 0));
-      if (pictures) await page.screenshot({ path: `${pictures}/${name}-${width}.png`, fullPage: true });
-    }
-  }
+  const { errors, card, see, dialog, press, follow, tab, fill, act, look, deploy, head } = stepsOf(page, pictures);
+  const [main, plan] = [page.locator("main"), page.locator(".plan:visible")];
+  const openList = () => page.locator("nav a[href='/apps']").press("Enter");
 
   await page.goto(`${address}/apps?app=${app}`);
-  await page.getByLabel("admin token").focus();
-  await fill("wrong");
+  await fill({ "admin token": "wrong" }, main);
   await see("Sign in", "invalid");
   await look("sign-in");
-  await page.getByLabel("admin token").focus();
-  await fill(token);
+  await fill({ "admin token": token }, main);
   await page.waitForSelector(".page[data-state=ready]");
-  await look("apps");
+  assert.equal(page.url(), `${address}/apps/${app}`);
   // The server of an app on another port receives the cookie, and nothing else.
   assert.deepEqual(await page.evaluate(async () =>
     [(await fetch("/api/v1/apps")).status, (await (await fetch("/api/v1/session")).json()).csrf]), [401, ""]);
 
+  await openList();
+  await follow("New app");
   if (process.env.REPOSITORY) {
     const [url, secret] = process.env.REPOSITORY.split(" ");
-    await press("Apps", "new from an image");
-    await fill("pulled", null, "busybox", "/data");
-    await see("Apps", "deploy this plan");
+    await follow(/^Image/);
+    await fill({ "Name": "pulled", "Image": "busybox", "Folders to keep": "/data" }, main);
+    await see(plan, "Deploy this plan");
     await look("image");
-    await press("Apps", "new from Git");
-    await fill("linked", null, url, null, "wrong", null, null);
-    await see("Apps", "needs a valid token");
+    await follow("Git repository");
+    await fill({ "Name": "linked", "Repository URL": url, "Read-only token": "wrong" }, main);
+    await see(main, "needs a valid token");
     await look("git-failed");
-    await fill(null, null, null, null, secret, null, null);
-    await press("Apps", "deploy this plan");
-    await see("Apps", "of linked: deployed");
+    await fill({ "Read-only token": secret }, main);
+    await see(plan, "Deploy this plan");
     await look("git");
+    await press("Deploy this plan");
+    await see(deploy("build 2"), /^Live$/);
+    await page.goBack();
   }
 
-  await press("Apps", "new from Compose");
-  await fill("pasted", null, null, `services: {web: {image: "\${MISSING:?${markup}}"}}`, null);
-  await see("Apps", "of pasted: failed");
-  assert.ok((await card("Apps").getByLabel("build log").textContent()).includes(markup));
-  await look("failed");
-  await card("Apps").locator("textarea").first().focus();
-  await fill(compose, null);
-  await see("Apps", "deploy this plan");
+  await follow("Compose file");
+  await fill({ "Name": "pasted", "Compose file": `services: {web: {image: "\${MISSING:?${markup}}"}}` }, main);
+  await see(plan, /^Failed$/);
+  await see(page.getByRole("log"), markup);
+  await look("plan-failed");
+  await fill({ "Compose file": compose }, main);
+  await see(plan, "Deploy this plan");
   await look("plan");
   if (!given) {
-    await press("Apps", "deploy this plan");
-    await see("Apps", "of pasted: running");
-    await look("busy");
-    await see("Apps", "of pasted: deployed");
-    await card("Builds").getByRole("row", { name: /^pasted \d+ deployed/ }).getByText("redeploy").press("Enter");
-    await fill(null);
-    await see("Builds", "of pasted: deployed");
+    await press("Deploy this plan");
+    await see(deploy("build 3"), /^Live$/);
+    await act("Redeploy: version 1");
+    await see(deploy("build 4"), /^Live$/);
+    await tab("Variables");
+    await press("Reveal: SERVICE_PASSWORD_WEB");
+    await see(dialog, /^\w{16,}$/);
+    await page.keyboard.press("Escape");
   }
 
-  await press("Apps", app);
-  await press("Variables", "set variables");
-  await fill(`# two at once\nGREETING="${markup}"\nexport OTHER=canary`);
+  await openList();
+  await look("apps");
+  await follow(new RegExp(`^${app}$`));
+  await tab("Variables");
+  // A dialog takes the focus, keeps a faulty text, and gives the focus back.
+  await press("Add variables");
+  await page.keyboard.insertText("no value");
+  await fill();
+  await see(dialog, "line 1 is not NAME=value");
+  await fill({ Variables: `# two at once\nGREETING="${markup}"\nexport OTHER=canary` });
   await see("Variables", /^OTHER$/);
-  await see("Log", `greeting ${markup}`);
-  for (const [label, value] of [["until", "2001-01-01T00:00"], ["service", "web"]]) {
-    const field = card("Log").getByLabel(label);
+  assert.equal(await page.evaluate(() => document.activeElement.textContent), "Add variables");
+  assert.ok(!(await page.content()).includes("canary"));
+  await tab("Logs");
+  await see("Logs", `greeting ${markup}`);
+  for (const [label, value] of [["Until", "2001-01-01T00:00"], ["Service", "web"]]) {
+    const field = card("Logs").getByLabel(label);
     for (const text of [value, ""]) {
       await field.fill(text);
       await field.press("Enter");
-      await see("Log", text.startsWith("2001") ? "No line matches" : `greeting ${markup}`);
+      await see("Logs", text.startsWith("2001") ? "No line matches" : `greeting ${markup}`);
     }
   }
-  await press("Domains", "add a domain");
-  await fill(`www.${app}.test`);
-  await card("Domains").getByRole("row", { name: `www.${app}.test` }).waitFor();
-  await press("Versions", "make live");
-  await fill();
-  await see("Versions", "1 (live)");
+  await tab("Settings");
+  await act("Add a domain", { Domain: `https://www.${app}.test/` });
+  await see("Domains", new RegExp(`^www.${app}.test$`));
+  await tab("Deploys");
+  await act("Roll back: version 1");
+  await see(deploy("version 1"), /^Live$/);
 
-  await press("Access and data", "restore");
-  await page.getByLabel("local time").fill(new Date().toISOString().slice(0, 19).replace(/:00$/, ""));
-  await page.getByLabel("type the app's name").focus();
-  await fill(app);
-  await see("Access and data", "undo the restore");
-  await look("app");
-  assert.equal(await page.locator("main img").count(), 0);
-  assert.ok(!(await page.content()).includes("canary"));
+  await tab("Data");
+  const now = new Date().toISOString().slice(0, 19).replace(/:00$/, "");
+  await act("Restore", { "Local time": now, "Type the app's name": app });
+  await see(main, "Undo the restore");
+  await look("restored");
 
-  await press("Access and data", "remove");
-  await page.keyboard.press("ArrowDown");
-  await fill(null, app);
-  await card("Apps").getByRole("button", { name: app, exact: true }).waitFor({ state: "detached" });
+  await tab("Settings");
+  await act("Remove: The app", { "Delete its data too": true, "Type the app's name": app });
+  await page.waitForURL("**/apps");
+  await page.waitForSelector(".page[data-state=ready]");
+  assert.equal(await page.getByRole("link", { name: app, exact: true }).count(), 0);
   if (given) {
-    const draft = card("Latest builds").getByRole("row", { name: /^pasted / });
-    await draft.getByRole("button", { name: "discard" }).press("Enter");
-    await fill();
-    await draft.waitFor({ state: "detached" });
+    await follow(/^pasted$/);
+    await see(head, "Not deployed yet");
+    await see("Last deploy", "Plan 2");
+    await tab("Settings");
+    await act("Discard: The draft");
+    await page.waitForURL("**/apps");
+    await page.waitForSelector(".page[data-state=ready]");
+    assert.equal(await page.getByRole("link", { name: "pasted", exact: true }).count(), 0);
   }
-  await page.getByRole("button", { name: "sign out" }).press("Enter");
+  await press("sign out");
   await see("Sign in", "admin token");
   assert.deepEqual(await page.context().cookies(), []);
   assert.deepEqual(errors, []);

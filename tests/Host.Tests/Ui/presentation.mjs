@@ -48,8 +48,8 @@ async function checkLoadingAndFailure(page) {
 }
 
 async function checkEmpty(page) {
-  const lists = /\/api\/v1\/(mesh|chat|shards|apps|jobs|earnings\/.*)$/;
-  await page.route(lists, route => route.fulfill({ json: { items: [] } }));
+  const lists = /\/api\/v1\/(mesh|chat|shards|apps|drafts|jobs|earnings\/.*)$/;
+  await page.route(lists, route => route.fulfill({ json: { items: [], names: [] } }));
   await patch(page, "earnings", { nowUnits: "0" });
   await page.evaluate(() => {
     const { fillText } = CanvasRenderingContext2D.prototype;
@@ -94,7 +94,7 @@ async function checkOverview(page) {
   const showBackups = json => page.route("**/backups/status", route => route.fulfill({ json }));
   await showBackups({ failures: 0, problems: [] });
   await patch(page, "status", { health: { ready: true, issues: [] } });
-  await expect("quil app deploy hello", "6 stripes with a missing piece", "quil account status", "Nothing.");
+  await expect("Git repository", "6 stripes with a missing piece", "quil account status", "Nothing.");
 
   const app = { version: 1, nodes: [{ state: "current", calls: 3, errors: {} }] };
   await patch(page, "apps", { items: [{ ...app, name: "blog" }, { ...app, name: "shop", formation: { state: "down" } }] });
@@ -141,7 +141,7 @@ async function checkMarket(page) {
 async function checkMenu(page) {
   for (const width of [1280, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    const menu = await page.locator("nav").evaluate(nav => ({
+    const menu = await page.locator("nav.menu").evaluate(nav => ({
       rows: new Set([...nav.children].map(one => one.offsetTop)).size, scrolls: nav.scrollWidth > nav.clientWidth,
     }));
     assert.deepEqual(menu, { rows: width === 390 ? 1 : 5, scrolls: width === 390 });

@@ -215,7 +215,7 @@ export async function openSession(): Promise<boolean> {
       if (!(error instanceof ApiError && error.status === 401))
         throw error;
     });
-    history.replaceState(null, "", location.pathname);
+    history.replaceState(null, "", location.pathname + location.search);
   }
   Object.assign(session, JSON.parse(localStorage.getItem(sessionKey) ?? "{}"));
   Object.assign(session, await get<Session>("session"));

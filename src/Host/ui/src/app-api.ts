@@ -41,11 +41,24 @@ export interface AppSettings {
   limits: { fuel: number; memoryBytes: number; seconds: number }; hasReceipts: boolean; engine?: string;
   process?: AppProcess;
 }
-export interface AppVersion { version: number; deployed: string; user: string }
+export interface AppVersion {
+  version: number; deployed: string; user: string; caller?: string; commit?: string; branch?: string; author?: string;
+  subject?: string; copyOf?: number;
+}
+export interface Build {
+  app: string; number: number; state: string; caller: string; commit?: string; branch?: string; author?: string;
+  subject?: string; created: string; ended?: string; version?: number; error?: string; gains?: Record<string, string>;
+  isPlan?: boolean; isSkipped?: boolean; canRepeat?: boolean;
+}
+export interface Source {
+  pushUrl?: string; flags: string[]; logins: string[]; compose?: string; branch?: string; repository?: string;
+  hookUrl?: string; hookSecret?: string; problem?: string; previews?: { password: string };
+  branches: Record<string, string>; previewOf?: string; path?: string;
+}
 export interface AppDetail {
   app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;
   deadLetterQueue: string; instances?: { items: AppInstance[]; services?: AppService[] };
-  database?: AppDatabase; volume?: AppDatabase; ports?: AppPort[]; schedules?: AppSchedule[];
+  database?: AppDatabase; volume?: AppDatabase; ports?: AppPort[]; schedules?: AppSchedule[]; warnings?: string[];
 }
 export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
 export interface AppLogPage { cursor: string; hasMore: boolean; items: AppLogLine[]; unreachable: string[] }

@@ -1,85 +1,77 @@
-import { describe, get, Items, may, post } from "./api";
-import { el, text } from "./dom";
-import { time } from "./format";
-import { Action, Listing } from "./service-card";
+import { ApiError, describe, get, post } from "./api";
+import { Build } from "./app-api";
+import { apiPathOf, deployBadge } from "./app-deploy-row";
+import { stateOfBuild } from "./app-history";
+import { pathOfBuild } from "./app-state";
+import { el, text, withCode } from "./dom";
+import { Form } from "./form";
+import { Slot } from "./widgets";
 
-export interface Build {
-  app: string; number: number; state: string; caller: string; commit?: string; subject?: string; created: string;
-  isDraft?: boolean; error?: string; gains?: Record<string, string>;
-}
+const retryMilliseconds = 2000;
 
-const isOpen = (build: Build) => ["waiting", "running"].includes(build.state);
-const pathOf = (build: Build) => `apps/${build.app}/builds/${build.number}`;
-
-/** The builds of one app, or the newest of each app. */
-export function buildsOf(app?: string): Listing<Build> {
-  return {
-    title: app ? "Builds" : "Latest builds", columns: ["build", "state", "started", "by", "commit"],
-    empty: "No builds yet. A push or a new app starts one.",
-    from: async () => [(await get<Items<Build>>(app ? `apps/${app}/builds` : "builds")).items, undefined],
-    cells: one => [
-      `${one.app} ${one.number}`,
-      el("span", { class: one.state === "failed" ? "error" : one.state === "held" ? "warn" : "" }, one.state),
-      time(one.created), one.caller, one.commit ? `${one.commit.slice(0, 7)} ${one.subject ?? ""}` : "–",
-    ],
-    acts: actsOf,
-  };
-}
-
-/** A log that grows for as long as it is on the page. A plan ends with the button that deploys it. */
-export function buildLog(build: Build): HTMLElement {
-  const state = el("b", {}, summaryOf(build));
-  const lines = el("pre", { tabindex: "0", "aria-label": "build log", "aria-live": "off" });
-  const root = el("div", { class: "build-log" }, state, lines);
-  follow().catch(error => text(state, describe(error)));
+/** The log of a build, which grows for as long as it is on the page. */
+export function buildLog(build: Build, onBuild?: (build: Build) => void): HTMLElement {
+  const lines = el("pre", { class: "console", tabindex: "0", role: "log", "aria-label": "build log" });
+  const trouble = el("p", { class: "warn", role: "status" });
+  const root = el("div", { class: "build-log" }, lines, trouble);
+  lines.ariaLive = "off";
+  void follow();
   return root;
 
   async function follow(): Promise<void> {
-    let page: { build: Build; text: string; next?: number } | undefined;
+    let after: number | undefined = 0;
     do {
-      page = await get<NonNullable<typeof page>>(`${pathOf(build)}/log?after=${page?.next ?? 0}`);
-      const isAtEnd = lines.scrollTop + lines.clientHeight >= lines.scrollHeight - 4;
+      try {
+        after = await read(after);
+      } catch (error) {
+        text(trouble, describe(error));
+        if (error instanceof ApiError && error.status < 500)
+          return;
+        await new Promise(resolve => setTimeout(resolve, retryMilliseconds));
+      }
+    } while (after !== undefined && root.isConnected);
+  }
+
+  async function read(after: number): Promise<number | undefined> {
+    const page = await get<{ build: Build; text: string; next?: number }>(`${apiPathOf(build)}/log?after=${after}`);
+    const isAtEnd = lines.scrollTop + lines.clientHeight >= lines.scrollHeight - 4;
+    if (page.text !== "")
       lines.append(page.text);
-      if (isAtEnd)
-        lines.scrollTop = lines.scrollHeight;
-      text(state, summaryOf(page.build));
-      state.className = page.build.error ? "error" : "";
-    } while (page.next !== undefined && root.isConnected);
-    if (page.build.state === "planned" && may("deploy"))
-      offerDeploy();
-  }
-
-  function offerDeploy(): void {
-    const button = el("button", { type: "submit" }, "deploy this plan");
-    root.appendChild(el("form", {}, button)).addEventListener("submit", event => {
-      event.preventDefault();
-      button.disabled = true;
-      start(`${pathOf(build)}/repeat`).then(log => root.replaceWith(log)).catch(error => text(state, describe(error)));
-    });
-    if (document.activeElement === document.body)
-      button.focus();
+    if (page.next === undefined && !lines.hasChildNodes())
+      lines.append("The build has written nothing.");
+    if (isAtEnd)
+      lines.scrollTop = lines.scrollHeight;
+    text(trouble, "");
+    onBuild?.(page.build);
+    return page.next;
   }
 }
 
-export async function start(path: string, source?: Blob): Promise<HTMLElement> {
-  return buildLog(await post<Build>(path, source));
+/** The file stays with its build, so a plan changes nothing, and deploying it uses exactly that text. */
+export function startPlan(app: string, flags: string[], compose?: string): Promise<Build> {
+  const query = new URLSearchParams(["--dry-run", ...flags].map(flag => ["flag", flag]));
+  return post<Build>(`apps/${app}/builds?${query}`,
+    compose === undefined ? undefined : new Blob([compose], { type: "application/yaml" }));
 }
 
-function summaryOf({ app, number, state, error }: Build): string {
-  return `Build ${number} of ${app}: ${state}${error ? `; ${error}` : ""}`;
-}
+/** The log of a plan, which ends with the button that deploys it. */
+export function planView(plan: Build, go: (path: string) => void): HTMLElement {
+  const [head, foot] = [new Slot("plan-head", ""), new Slot("", "")];
+  head.root.role = "status";
+  const root = el("div", { class: "plan" }, head.root, buildLog(plan, show), foot.root);
+  show(plan);
+  return root;
 
-function actsOf(build: Build): Action[] {
-  const path = pathOf(build);
-  const log: Action = { name: "log", needs: "deploy", run: async () => buildLog(build) };
-  const cancel: Action = { name: "cancel", needs: "deploy", run: () => post(`${path}/cancel`) };
-  if (build.state === "held") {
-    const gains = Object.entries(build.gains ?? {}).map(([name, value]) => value ? `${name} (${value})` : name);
-    const warning = `the app gets ${gains.join("; ")}`;
-    return [log, { name: "approve", warning, run: () => start(`${path}/approve`) }, cancel];
+  function show(build: Build): void {
+    head.draw([build.state, build.error], () => [
+      el("h3", {}, `Plan for ${build.app}`), deployBadge(stateOfBuild(build)),
+      build.error && el("p", { class: "cause error" }, ...withCode(build.error)),
+    ]);
+    foot.draw(build.state, () => [build.state === "planned" && deployForm(build)]);
   }
-  return [log, isOpen(build) ? cancel : {
-    name: "redeploy", needs: "deploy", fields: { images: ["keep the live ones", "pull again"] },
-    run: images => start(`${path}/repeat${images === "pull again" ? "?flag=--pull" : ""}`),
-  }];
+
+  function deployForm(build: Build): HTMLElement {
+    const deploy = { name: "Deploy this plan", run: () => post<Build>(`${apiPathOf(build)}/repeat`) };
+    return new Form(deploy, started => started && root.isConnected && go(pathOfBuild(started as Build))).root;
+  }
 }

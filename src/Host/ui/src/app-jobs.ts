@@ -7,7 +7,7 @@ import { Listing } from "./service-card";
 /** The jobs of an app, or without one those of WASI commands. */
 export function jobsOf(app?: string): Listing<AppJob> {
   const path = app ? `apps/${app}/jobs` : "jobs";
-  const warning = app ? "the job cannot be resumed" : "its running tasks are stopped";
+  const warning = app ? "The job cannot be resumed." : "Its running tasks are stopped.";
   return {
     title: app ? "Jobs" : "WASI commands", empty: "No jobs.",
     columns: ["job", "state", "input", "progress", "started", "result"],
@@ -16,7 +16,8 @@ export function jobsOf(app?: string): Listing<AppJob> {
       job.id, el("span", { class: job.state === "Failed" ? "error figure" : "figure" }, job.state), job.over,
       progressOf(job), time(job.started), resultOf(job),
     ],
-    acts: ({ id, ended }) => ended ? [] : [{ name: "cancel", warning, run: () => post(`${path}/${id}/cancel`) }],
+    acts: ({ id, ended }) => ended ? []
+      : [{ name: "Cancel the job", warning, run: () => post(`${path}/${id}/cancel`) }],
   };
 }
 

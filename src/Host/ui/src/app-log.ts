@@ -1,26 +1,36 @@
 import { describe, get } from "./api";
 import { AppLogLine, AppLogPage } from "./app-api";
+import { AppContext, AppState, Tab, unlessMissing } from "./app-state";
 import { card, el, placeholder, text } from "./dom";
 import { time } from "./format";
 
 const linesShown = 200;
 
 /** The newest log lines of an app, from all nodes, or the first ones that match a text or a time. */
-export class AppLog {
-  private readonly lines = el("ol", { tabindex: "0", "aria-label": "log lines" }, el("li", {}, placeholder()));
+export class LogsTab implements Tab {
+  private readonly lines = el(
+    "ol", { class: "console", tabindex: "0", "aria-label": "log lines" }, el("li", {}, placeholder()));
   private readonly note = el("p", { class: "warn", role: "status" });
-  private readonly search = el("input", { type: "search", placeholder: "Search the week", "aria-label": "search" });
-  private readonly service = el("input", { type: "search", placeholder: "Service", "aria-label": "service" });
+  private readonly search = el("input", { type: "search", placeholder: "Text in the last week" });
+  private readonly service = el("input", { type: "search", placeholder: "All", list: "log-services" });
+  private readonly services = el("datalist", { id: "log-services" });
   private readonly since = el("input", { type: "datetime-local" });
   private readonly until = el("input", { type: "datetime-local" });
-  private readonly tools = el("div", { class: "app-tools" }, this.search, this.service,
-    el("label", {}, "from ", this.since), el("label", {}, "until ", this.until));
-  readonly root = card("Log", "app-log wide", this.tools, this.lines, this.note);
+  private readonly tools = el("div", { class: "log-tools", role: "search" }, el("label", {}, "Search", this.search),
+    el("label", {}, "Service", this.service), el("label", {}, "From", this.since),
+    el("label", {}, "Until", this.until));
+  readonly root = card("Logs", "app-log", this.tools, this.services, this.lines, this.note);
+  private readonly app: string;
   private shown = "";
   private filter = "";
   private isSearch = false;
+  private isAtEnd = true;
 
-  constructor(private readonly app: string) {
+  constructor({ name }: AppContext) {
+    this.app = name;
+    const list = this.lines;
+    list.addEventListener("scroll", () => this.isAtEnd = list.scrollTop + list.clientHeight >= list.scrollHeight - 4);
+    new ResizeObserver(() => this.isAtEnd && list.scrollTo(0, list.scrollHeight)).observe(list);
     this.tools.addEventListener("change", () => {
       const [grep, since, until] = [this.search.value, this.since.value, this.until.value];
       const values = {
@@ -28,10 +38,16 @@ export class AppLog {
         seconds: since && String(Math.max(0, Math.ceil((Date.now() - new Date(since).getTime()) / 1000))),
       };
       this.filter = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
-      [this.isSearch, this.shown] = [grep + since + until !== "", ""];
+      [this.isSearch, this.shown, this.isAtEnd] = [grep + since + until !== "", "", true];
       this.lines.replaceChildren();
       void this.fetch(this.filter);
     });
+  }
+
+  show({ detail }: AppState): void {
+    const names = (detail?.instances?.services ?? detail?.instances?.items ?? []).map(one => one.name);
+    if (names.join("") !== this.services.textContent)
+      this.services.replaceChildren(...names.map(name => el("option", {}, name)));
   }
 
   /** A search reads the whole log, so it is not repeated. */
@@ -43,7 +59,12 @@ export class AppLog {
   private async fetch(filter: string): Promise<void> {
     try {
       const path = `apps/${this.app}/logs?limit=${linesShown}${filter && `&${filter}`}`;
-      let page = await get<AppLogPage>(path);
+      let page = await unlessMissing(get<AppLogPage>(path));
+      if (!page) {
+        this.shown = "";
+        this.lines.replaceChildren(el("li", { class: "dim" }, "No log lines yet. Each build has a log under Deploys."));
+        return;
+      }
       const items = page.items;
       while (page.hasMore && items.length < linesShown && filter === this.filter) {
         page = await get<AppLogPage>(`${path}&cursor=${page.cursor}`);
@@ -55,7 +76,7 @@ export class AppLog {
       text(this.note, (silent && `Lines may be missing: no response from ${silent}. `)
         + (page.hasMore ? "Later lines match too; `quil app logs` prints them all." : ""));
       this.root.dataset.state = "ready";
-      this.show(this.isSearch ? items : items.slice(-linesShown));
+      this.showLines(this.isSearch ? items : items.slice(-linesShown));
     } catch (error) {
       text(this.note, describe(error));
       this.root.dataset.state = "failed";
@@ -63,12 +84,12 @@ export class AppLog {
   }
 
   /** Leaves the lines alone while the user reads older ones or selects text. */
-  private show(items: AppLogLine[]): void {
+  private showLines(items: AppLogLine[]): void {
     const [list, selection, json] = [this.lines, getSelection(), JSON.stringify(items)];
     if (json === this.shown)
       return;
     const isSelecting = selection?.isCollapsed === false && list.contains(selection.anchorNode);
-    if (isSelecting || list.scrollTop + list.clientHeight < list.scrollHeight - 4) {
+    if (isSelecting || !this.isAtEnd) {
       this.note.append(" Paused; there are new lines. Scroll to the end and clear the selection to see them.");
       return;
     }

@@ -1,8 +1,10 @@
 import { post } from "./api";
-import { AppDatabase, AppDetail, AppFormation, AppInstance } from "./app-api";
-import { card, el, stat, text } from "./dom";
+import { App, AppDetail, AppFormation, AppInstance } from "./app-api";
+import { el } from "./dom";
 import { bytes, group, time } from "./format";
 import { Listing } from "./service-card";
+import { stateOfApp } from "./verdicts";
+import { badge, Tone } from "./widgets";
 
 /** The class of the dot for each state of an app, an instance, a service, a port or a database. The others are grey. */
 const dots: Record<string, string> = {
@@ -12,10 +14,21 @@ const dots: Record<string, string> = {
   unhealthy: "failed", restarting: "failed", closed: "failed",
 };
 
-const databaseWarningShare = 0.8;
+const tones: Record<string, Tone> = {
+  running: "good", deploying: "busy", degraded: "warn", disabled: "warn", down: "bad", failed: "bad",
+};
 
-export function stateLabel(state: string, label = state): HTMLElement {
-  return el("span", { class: "figure" }, el("span", { class: `dot ${dots[state] ?? ""}` }), label);
+export function appBadge(app: App): HTMLElement {
+  const state = stateOfApp(app);
+  return badge(state[0].toUpperCase() + state.slice(1), tones[state]);
+}
+
+export const accessOf = (app: App) => app.hasPassword ? "Password" : app.isPublic ? "Public" : "Private";
+
+export const within = (name: string, prefix: string) => prefix === "" ? name : `${name}/${prefix}`;
+
+export function stateLabel(state: string): HTMLElement {
+  return el("span", { class: "figure" }, el("span", { class: `dot ${dots[state] ?? ""}` }), state);
 }
 
 export function errorCell(error?: string): HTMLElement | string {
@@ -23,10 +36,10 @@ export function errorCell(error?: string): HTMLElement | string {
 }
 
 export function formationText({ state, ready, wanted }: AppFormation): string {
-  return wanted === 0 ? state : `${ready} of ${wanted}, ${state}`;
+  return wanted === 0 ? state : `${ready} of ${wanted} instances`;
 }
 
-export function instancesOf(app: string, detail: () => AppDetail, reload: () => void): Listing<AppInstance> {
+export function instancesOf(app: string, detail: () => AppDetail): Listing<AppInstance> {
   return {
     title: "Instances", empty: "No instance is running.",
     columns: ["instance", "state", "node", "version", "since", "restarts", "memory", "latest error"],
@@ -37,45 +50,12 @@ export function instancesOf(app: string, detail: () => AppDetail, reload: () => 
     ],
     acts: () => [],
     add: {
-      name: "scale", fields: { "process type": "web", "instances": "1" },
+      name: "Scale", fields: { "Process type": "web", "Instances": "1" },
       run: async (type, count) => {
         if (!/^\d{1,4}$/.test(count))
           throw new Error("The number of instances must be a whole number.");
-        await post(`apps/${app}/scale`, { counts: { [type]: Number(count) } });
-        reload();
+        return post(`apps/${app}/scale`, { counts: { [type]: Number(count) } });
       },
     },
   };
-}
-
-/** The size and replication state of an app's database or volume. */
-export class DatabaseCard {
-  private readonly stats = ["state", "primary", "size", "position", "history"].map(stat);
-  private readonly history = el("p", { class: "dim" });
-  private readonly problem = el("p", { class: "trouble", role: "alert" });
-  readonly root: HTMLElement;
-
-  constructor(title: string) {
-    this.root = card(title, `app-${title.toLowerCase()} wide`,
-      el("div", { class: "stats" }, ...this.stats.map(one => one.root)), this.history, this.problem);
-  }
-
-  show(data?: AppDatabase): void {
-    this.root.hidden = !data;
-    if (!data)
-      return;
-    [data.state, data.primary ?? "–", bytes(data.bytes), group(data.position), bytes(data.historyBytes)]
-      .forEach((value, at) => this.stats[at].set(value));
-    text(this.history, `${volumeText(data)}Last changed at ${time(data.changed)}. `
-      + `It can be restored to any time since ${time(data.earliest)}.`);
-    const isLarge = data.bytes >= databaseWarningShare * data.limitBytes;
-    text(this.problem, data.problem ?? (isLarge ? `The app stops above ${bytes(data.limitBytes)}.` : ""));
-  }
-}
-
-function volumeText({ paths, files, standby, isStandbyReady }: AppDatabase): string {
-  if (!paths)
-    return "";
-  const state = standby ? `The standby ${standby} is ${isStandbyReady ? "ready" : "catching up"}` : "It has no standby";
-  return `${group(files ?? 0)} files in ${paths.join(", ") || "the volume"}. ${state}. `;
 }

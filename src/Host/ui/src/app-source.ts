@@ -1,208 +1,164 @@
-import { ApiError, get, Items, post, send } from "./api";
-import { AppDetail } from "./app-api";
-import { Build, buildLog, buildsOf, start } from "./app-builds";
-import { el } from "./dom";
+/** The settings of an app's source, builds and previews. */
+import { Action, Field } from "./action";
+import { get, post } from "./api";
+import { Build, Source } from "./app-api";
+import { planView, startPlan } from "./app-builds";
+import { flagsIn, Setting, words } from "./app-setting-rows";
+import { AppContext, buildsOf } from "./app-state";
+import { el, note, withCode } from "./dom";
 import { parseVariables } from "./env-file";
-import { Action, Listing } from "./service-card";
+import { copyable } from "./widgets";
 
-interface Previews { dataFrom?: string; shared: string[]; outbound: string[]; password: string }
-interface Source {
-  pushUrl?: string; flags: string[]; variables: string[]; logins: string[]; compose?: string; branch?: string;
-  repository?: string; hookUrl?: string; hookSecret?: string; problem?: string; previews?: Previews;
-  branches: Record<string, string>; previewOf?: string; path?: string;
-}
+const listingSeconds = 180;
 
-/** A row of a card whose rows differ in kind. */
-export interface Setting { name: string; value?: string; acts?: Action[] }
+export const gitFields: Record<string, Field> = {
+  "Repository URL": { isRequired: true, example: "https://git.example/team/shop.git" },
+  "Branch": { example: "main" },
+  "Read-only token": { secret: true, hint: "Only for a private repository. `USER:PASSWORD` works too." },
+};
 
-const access = ["public", "private"];
-const variablesLabel = "variables, as in .env";
-const pathLabel = "folder or Compose file";
-const gitFields = { "repository URL": "", "branch, if not main": "", "read-only token": { secret: true } };
+export const pathField = (value = ""): Field =>
+  ({ value, example: "apps/shop", hint: "Only if the app is not at the root of the repository." });
 
-const words = (list: string) => list.split(/[\s,]+/).filter(Boolean);
-const change = (app: string, body: object) => post<Source>(`apps/${app}/source`, body);
-const newestBuild = async (app: string) => (await get<Items<Build>>(`apps/${app}/builds`)).items.at(0);
+export const flagsField = (lines = ""): Field =>
+  ({ lines, example: "volume=/data", hint: "Options of `quil app deploy`, one in each line." });
 
-/** The file stays with its build, so a plan changes nothing, and deploying it uses exactly that text. */
-function plan(app: string, flags: string[], compose?: string): Promise<HTMLElement> {
-  const query = new URLSearchParams(["dry-run", ...flags].map(flag => ["flag", `--${flag}`]));
-  return start(`apps/${app}/builds?${query}`,
-    compose === undefined ? undefined : new Blob([compose], { type: "application/yaml" }));
-}
-
-export async function findApp(app: string): Promise<AppDetail | undefined> {
-  try {
-    return await get<AppDetail>(`apps/${app}`);
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404)
-      return undefined;
-    throw error;
-  }
-}
-
-const discard = (app: string): Action => ({
-  name: "discard", warning: "the builds and settings of this app are deleted",
-  run: async () => send("DELETE", `apps/${await unused(app)}`),
-});
-
-/** An app that was never deployed appears only here. */
-export function latestBuilds(): Listing<Build> {
-  const builds = buildsOf();
-  return { ...builds, acts: one => [...builds.acts(one), ...one.isDraft ? [discard(one.app)] : []] };
-}
-
-export function settingsCard(title: string, rows: () => Promise<Setting[]>): Listing<Setting> {
-  return {
-    title, columns: ["setting", "value"], empty: "None.",
-    from: async () => [(await rows()).filter(row => row.value), undefined],
-    cells: row => [row.name, row.value],
-    acts: row => row.acts ?? [],
-  };
-}
-
-export const newApp: Action[] = [{
-  name: "new from Compose", submit: "show the plan", staysOpen: true,
-  fields: {
-    name: "", access, "web service:port, if several": "", "Compose file": { lines: "" },
-    [variablesLabel]: { lines: "" },
-  },
-  run: async (name, open, web, compose, variables) => {
-    const app = await unused(name);
-    await change(app, { variables: parseVariables(variables) });
-    return plan(app, web ? [open, `web=${web}`] : [open], compose);
-  },
-}, {
-  name: "new from an image", submit: "show the plan", staysOpen: true,
-  fields: { name: "", access, image: "", "folders to keep": "" },
-  run: async (name, open, image, folders) =>
-    plan(await unused(name), [open, `image=${image}`, ...words(folders).map(one => `volume=${one}`)]),
-}, {
-  name: "new from Git", submit: "show the plan", staysOpen: true,
-  fields: { name: "", access, ...gitFields, [pathLabel]: "", [variablesLabel]: { lines: "" } },
-  run: async (name, open, repository, branch, token, path, variables) => connect(await unused(name), {
-    repository, branch, token, path, flags: open === "public" ? ["--dry-run", "--public"] : ["--dry-run"],
-    variables: parseVariables(variables),
-  }),
-}];
-
-export function sourceOf(app: string): Listing<Setting> {
-  return settingsCard("Source", async () => {
-    const source = await get<Source>(`apps/${app}/source`);
-    return source.previewOf ? [{ name: "preview of", value: source.previewOf }] : [
-      { name: "push to", value: source.pushUrl },
-      { name: "Compose file", value: source.compose && "kept here", acts: [editing(app, source)] },
-      { name: "repository", value: source.repository ?? "none", acts: repositoryActs(app, source) },
-      { name: "problem", value: source.problem, acts: [{ name: "resume", run: () => change(app, { resumes: true }) }] },
-      ...buildSettings(app, source),
-      { name: "previews", value: source.previews ? "on" : "off", acts: previewActs(app, source.previews) },
-      ...Object.entries(source.branches).map(([branch, name]) => ({ name: `branch ${branch}`, value: name })),
-    ];
-  });
-}
-
-/** A new app must not replace an existing one. The page selects it once it exists. */
-async function unused(typed: string): Promise<string> {
-  const app = typed.toLowerCase();
-  if (!/^[a-z\d][a-z\d-]*$/.test(app))
-    throw new Error("give the app a name of letters, digits and hyphens");
-  if (await findApp(app))
-    throw new Error(`the app ${app} exists; change it under Source, or choose another name`);
-  history.replaceState(null, "", `/apps?app=${app}`);
-  return app;
-}
+export const changeSource = (app: string, body: object) => post<Source>(`apps/${app}/source`, body);
 
 /** Waits for the first listing, so that a wrong URL or token can be corrected in the form. */
-async function connect(app: string, settings: object): Promise<HTMLElement> {
-  const before = await newestBuild(app);
-  let source = await change(app, settings);
-  for (let seconds = 0; seconds < 180 && source.repository && !source.problem; seconds++) {
+export async function connect(app: string, settings: object): Promise<{ source: Source; build: Build }> {
+  const [before] = await buildsOf(app);
+  let source = await changeSource(app, settings);
+  for (let seconds = 0; seconds < listingSeconds && source.repository && !source.problem; seconds++) {
     await new Promise(resolve => setTimeout(resolve, 1000));
     source = await get<Source>(`apps/${app}/source`);
-    const build = await newestBuild(app);
+    const [build] = await buildsOf(app);
     if (build && build.number !== before?.number)
-      return el("div", {}, el("pre", {}, webhookOf(source)), buildLog(build));
+      return { source, build };
   }
-  throw new Error(source.problem ?? (source.repository ? "no member has read it yet" : "give the repository's URL"));
+  throw new Error(source.problem ?? "No member has read the repository yet.");
 }
 
-function webhookOf({ hookUrl, hookSecret }: Source): string {
-  return `Add this webhook to the repository, or commits wait up to five minutes.\nURL: ${hookUrl}\n`
-    + `secret: ${hookSecret}`;
+export function webhookOf({ hookUrl, hookSecret }: Source): HTMLElement {
+  return el("div", { class: "webhook" },
+    note("Add this webhook to the repository, or commits wait up to five minutes."),
+    el("b", {}, "URL"), copyable(hookUrl ?? "", "the webhook's URL"),
+    el("b", {}, "Secret"), copyable(hookSecret ?? "", "the webhook's secret"));
 }
 
-function editing(app: string, source: Source): Action {
+export function pushSteps({ pushUrl, branch }: Source): HTMLElement[] {
+  return [
+    note("Run this in your project's folder. The build then appears on this page."),
+    copyable(`git remote add quil ${pushUrl}\ngit push quil ${branch ?? "main"}`, "the commands"),
+    el("p", { class: "dim" }, ...withCode("Git asks for a login. Any user name works, and the password is an admin "
+      + "token, such as that of `quil admin-token create me --scope all`.")),
+  ];
+}
+
+export function sourceRows(context: AppContext, source: Source): Setting[] {
+  const app = context.name;
+  const resume: Action = { name: "Resume", run: () => changeSource(app, { resumes: true }) };
+  return [
+    { name: "Push to", value: source.pushUrl && copyable(source.pushUrl, "the address for pushes") },
+    { name: "Compose file", value: source.compose && "Kept here", acts: [editing(context, source)] },
+    { name: "Repository", value: source.repository ?? "None is connected", acts: repositoryActs(app, source) },
+    {
+      name: "Problem", acts: [resume],
+      value: source.problem && el("span", { class: "error" }, ...withCode(source.problem)),
+    },
+    ...buildRows(app, source),
+  ];
+}
+
+function editing({ name, go }: AppContext, source: Source): Action {
   return {
-    name: "edit", submit: "show the plan", staysOpen: true, fields: { "Compose file": { lines: source.compose ?? "" } },
-    run: compose => plan(app, [], compose),
+    name: "Edit", title: "Edit the Compose file", submit: "Show the plan", staysOpen: true,
+    fields: { "Compose file": { lines: source.compose ?? "", isRequired: true } },
+    run: async compose => planView(await startPlan(name, [], compose), go),
   };
 }
 
 function repositoryActs(app: string, source: Source): Action[] {
   if (!source.repository) {
     return [{
-      name: "connect", fields: gitFields,
-      run: (repository, branch, token) => connect(app, { repository, branch, token }),
+      name: "Connect", title: "Connect a repository", fields: gitFields,
+      help: "Its newest commit is deployed now, and so is each later one.",
+      run: async (repository, branch, token) => webhookOf((await connect(app, { repository, branch, token })).source),
     }];
   }
   return [
-    { name: "webhook", run: async () => webhookOf(source) },
+    { name: "Webhook", run: async () => webhookOf(source) },
     {
-      name: "new token", fields: { "read-only token": { secret: true } },
-      run: token => change(app, { repository: source.repository, token }),
+      name: "New token", fields: { "Read-only token": { secret: true } }, submit: "Save", done: "The token is saved.",
+      run: token => changeSource(app, { repository: source.repository, token }),
     },
-    { name: "disconnect", warning: "new commits are not deployed", run: () => change(app, { repository: "" }) },
+    {
+      name: "Disconnect", warning: "New commits are no longer deployed.",
+      run: () => changeSource(app, { repository: "" }),
+    },
   ];
 }
 
-function buildSettings(app: string, { branch, path, flags, variables, logins }: Source): Setting[] {
-  const save = (body: object) => change(app, body).then(() => "Saved. The next build uses it.");
-  const removal = (field: string, names: string[]): Action[] => names.length === 0 ? []
-    : [{ name: "unset", fields: { name: names }, run: name => save({ [field]: { [name]: null } }) }];
+function buildRows(app: string, { branch, path, flags, logins }: Source): Setting[] {
+  const saving = (name: string, title: string, fields: Record<string, Field>, body: (...all: string[]) => object) => ({
+    name, title, fields, submit: "Save", done: "Saved. The next build uses it.",
+    run: (...values: string[]) => changeSource(app, body(...values)),
+  });
+  const loginFields = { Registry: "docker.io", User: "", Password: { secret: true } };
   return [{
-    name: "branch", value: branch ?? "main or master",
-    acts: [{ name: "change", fields: { branch: branch ?? "" }, run: typed => save({ branch: typed }) }],
+    name: "Branch", value: branch ?? "main or master",
+    acts: [saving("Change", "Change the branch", { Branch: branch ?? "" }, typed => ({ branch: typed }))],
   }, {
-    name: "path", value: path ?? "the root",
-    acts: [{ name: "change", fields: { [pathLabel]: path ?? "" }, run: typed => save({ path: typed }) }],
+    name: "Path", value: path ?? "The root",
+    acts: [saving("Change", "Change the path", { "Folder or Compose file": pathField(path) }, one => ({ path: one }))],
   }, {
-    name: "flags", value: flags.join(" ") || "none",
-    acts: [{
-      name: "change", fields: { "one in each line, as in --web=app:80": { lines: flags.join("\n") } },
-      run: all => save({ flags: all.split("\n").map(one => one.trim()).filter(Boolean) }),
-    }],
+    name: "Flags", value: flags.length > 0 ? el("code", {}, flags.join(" ")) : "None",
+    acts: [saving("Change", "Change the flags of builds", { Flags: flagsField(flags.join("\n")) },
+      all => ({ flags: flagsIn(all) }))],
   }, {
-    name: "build variables", value: variables.join(", ") || "none",
-    acts: [{
-      name: "set", fields: { [variablesLabel]: { lines: "" } }, run: all => save({ variables: parseVariables(all) }),
-    }, ...removal("variables", variables)],
-  }, {
-    name: "registry logins", value: logins.join(", ") || "none",
-    acts: [{
-      name: "add", fields: { registry: "docker.io", user: "", password: { secret: true } },
-      run: (registry, user, password) => save({ logins: { [registry]: `${user}:${password}` } }),
-    }, ...removal("logins", logins)],
+    name: "Registry logins", value: logins.join(", ") || "None",
+    acts: [
+      saving("Add", "Add a login", loginFields, (host, user, key) => ({ logins: { [host]: `${user}:${key}` } })),
+      ...logins.length === 0 ? []
+        : [saving("Remove", "Remove a login", { Registry: logins }, host => ({ logins: { [host]: null } }))],
+    ],
   }];
 }
 
-function previewActs(app: string, previews?: Previews): Action[] {
-  if (previews) {
-    return [
-      { name: "password", run: async () => previews.password },
-      { name: "turn off", warning: "all are deleted with their data", run: () => change(app, { endsPreviews: true }) },
-    ];
-  }
-  return [{
-    name: "turn on", warning: "everyone who can push a branch can read copied data, including any secrets in it",
-    fields: {
-      data: ["empty", "a copy of this app's"], "names to share": "", "outbound origins": "",
-      [variablesLabel]: { lines: "" },
+export function previewRows(app: string, { previews, branches }: Source): Setting[] {
+  return [
+    {
+      name: "Previews", value: previews ? "On" : "Off",
+      acts: previews ? previewActs(app, previews.password) : [enabling(app)],
+      hint: "Each other branch gets an address of its own, behind a password.",
     },
-    run: (data, shared, outbound, variables) => change(app, {
+    ...Object.entries(branches).map(([branch, name]) =>
+      ({ name: `Branch ${branch}`, value: el("a", { href: `/apps/${name}` }, name) })),
+  ];
+}
+
+function previewActs(app: string, password: string): Action[] {
+  return [{ name: "Password", title: "The password of previews", run: async () => password }, {
+    name: "Turn off", title: "Turn previews off", warning: "All previews are deleted with their data.",
+    run: () => changeSource(app, { endsPreviews: true }),
+  }];
+}
+
+function enabling(app: string): Action {
+  return {
+    name: "Turn on", title: "Turn previews on",
+    help: "Everyone who can push a branch can read copied data, including any secrets in it.",
+    fields: {
+      "Data": { choices: { "Empty": "", "A copy of this app's": app } },
+      "Names to share": { hint: "Of this app's variables and registry logins." },
+      "Outbound access": { example: "https://api.example" },
+      "Variables": { lines: "", example: "NAME=value", hint: "Only for previews, as in a .env file." },
+    },
+    run: (data, shared, outbound, variables) => changeSource(app, {
       previews: {
-        dataFrom: data === "empty" ? undefined : app, shared: words(shared), outbound: words(outbound),
+        dataFrom: data || undefined, shared: words(shared), outbound: words(outbound),
         variables: parseVariables(variables),
       },
     }),
-  }];
+  };
 }

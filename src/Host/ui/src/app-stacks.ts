@@ -5,7 +5,7 @@ import { el } from "./dom";
 import { bytes, group, time } from "./format";
 import { Listing } from "./service-card";
 
-export function servicesOf(app: string, detail: () => AppDetail, reload: () => void): Listing<AppService> {
+export function servicesOf(app: string, detail: () => AppDetail): Listing<AppService> {
   return {
     title: "Services", empty: "No services.",
     columns: ["service", "state", "image", "ports", "started", "restarts", "memory", "latest error"],
@@ -16,8 +16,8 @@ export function servicesOf(app: string, detail: () => AppDetail, reload: () => v
       group(one.restarts), one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
     ],
     acts: ({ name }) => [{
-      name: "restart", warning: "its connections are closed",
-      run: () => post(`apps/${app}/services/${name}/restart`).then(reload),
+      name: "Restart", title: `Restart ${name}`, needs: "deploy", help: "Its connections are closed.",
+      run: () => post(`apps/${app}/services/${name}/restart`),
     }],
   };
 }

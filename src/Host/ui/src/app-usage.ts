@@ -1,6 +1,7 @@
 import { describe, get } from "./api";
 import { TimeChart } from "./chart";
-import { card, el, text } from "./dom";
+import { el, text } from "./dom";
+import { section } from "./widgets";
 
 interface Point {
   time: string; cores: number; memoryBytes: number; requests: number; errors: number;
@@ -27,14 +28,29 @@ export class AppUsage {
   private readonly period = el("select", { "aria-label": "period" },
     ...Object.entries(periods).map(([name, minutes]) => el("option", { value: String(minutes) }, `last ${name}`)));
   private readonly note = el("p", { class: "warn", role: "status" });
-  readonly root = card("Usage", "app-usage wide",
-    el("div", { class: "app-tools" }, this.period, el("span", { class: "usage-mark" }, "deploy"),
-      el("span", { class: "usage-mark failover" }, "failover")),
-    el("div", { class: "usage-plots" }, ...this.charts.map(one => one.chart.root)), this.note);
+  readonly root: HTMLElement;
   private loadedAt = -Infinity;
+  private isChosen = false;
 
-  constructor(private readonly app: string) {
-    this.period.addEventListener("change", () => void this.fetch());
+  constructor(private readonly app: string, counts: HTMLElement) {
+    const marks = ["deploy", "failover"].map(kind => el("span", { class: `usage-mark ${kind}` }, kind));
+    this.root = section("Usage", [...marks, this.period], counts,
+      el("div", { class: "usage-plots" }, ...this.charts.map(one => one.chart.root)), this.note);
+    this.period.addEventListener("change", () => {
+      this.isChosen = true;
+      void this.fetch();
+    });
+  }
+
+  /** Begins with the shortest period that covers the life of a young app. */
+  fitTo(firstDeploy?: string): void {
+    if (this.isChosen || firstDeploy === undefined)
+      return;
+    this.isChosen = true;
+    const minutes = (Date.now() - Date.parse(firstDeploy)) / 60_000;
+    const fitting = Object.values(periods).findLast(one => one > minutes) ?? periods.week;
+    if (this.period.value !== (this.period.value = String(fitting)))
+      void this.fetch();
   }
 
   /** There is only one new sample a minute. */

@@ -1,93 +1,53 @@
 import "./apps.css";
-import { get, may, onlyApps, post } from "./api";
-import { App, Paged, totals } from "./app-api";
-import { diskCard } from "./app-disk";
-import { jobsOf } from "./app-jobs";
-import { AppPanel } from "./app-panel";
-import { formationText, stateLabel } from "./app-processes";
-import { findApp, latestBuilds, newApp } from "./app-source";
-import { el } from "./dom";
-import { group } from "./format";
-import { Action, ServiceCard } from "./service-card";
+import { AppList } from "./app-list";
+import { NewApp } from "./app-new";
+import { AppPage } from "./app-page";
+import { isAppName } from "./app-state";
+import { card, el } from "./dom";
+import { emptyState, updateAges } from "./widgets";
 
-/** The list of apps, the details of the one that the URL selects, and the jobs of commands. */
+interface View { root: HTMLElement; load(parts: string[]): Promise<void> }
+
+/** Shows what the address names: the list at /apps, an app at /apps/NAME/TAB, or a form at /new. */
 export class Apps {
-  private readonly list = new ServiceCard<App & { isSelected: boolean }>({
-    title: "Apps", empty: "No apps yet. Create one here, or with: quil app new hello && quil app deploy hello",
-    columns: ["app", "state", "version", "nodes", "instances", "calls", "errors", "address"],
-    add: newApp,
-    from: async cursor => {
-      const page = await listApps(cursor);
-      this.select(page.items.map(app => app.name));
-      return [page.items.map(app => ({ ...app, isSelected: app.name === this.panel?.name })), page.next];
-    },
-    cells: app => {
-      const { nodes, calls, errors } = totals(app);
-      return [
-        this.nameButton(app.name, app.isSelected), stateOf(app), app.version, nodes,
-        app.formation ? formationText(app.formation) : "–", group(calls),
-        el("span", { class: errors > 0 ? "error" : "" }, group(errors)),
-        app.url && el("a", { href: app.url, target: "_blank", rel: "noopener noreferrer" }, app.url),
-      ];
-    },
-    acts: app => app.formation && !app.isDisabled ? [restartOf(app), switchOf(app)] : [switchOf(app)],
-  });
-  private readonly commands = new ServiceCard(jobsOf());
-  private readonly builds = new ServiceCard(latestBuilds());
-  private readonly disk = diskCard();
-  readonly root = el(
-    "main", { class: "services apps" }, this.list.root, this.builds.root, this.commands.root, this.disk.root);
+  readonly root = el("main", { class: "services apps" });
   readonly pollMilliseconds = 3000;
-  private panel?: AppPanel;
+  private view?: View;
+  private shown?: string;
 
   constructor(private readonly reload: () => void) {}
 
   async load(): Promise<void> {
-    await this.list.load();
-    const others = [this.builds, this.commands, this.disk];
-    others.forEach(one => one.root.hidden = !may("read"));
-    await Promise.all([this.panel?.load(), ...others.filter(one => !one.root.hidden).map(one => one.load())]);
+    redirectEarlierAddress();
+    const [top, ...parts] = location.pathname.split("/").filter(Boolean);
+    const name = top === "apps" ? parts.shift() : undefined;
+    if (this.shown !== (this.shown = `${top}/${name ?? ""}`)) {
+      const hadFocus = this.root.contains(document.activeElement);
+      this.view = top === "new" ? new NewApp() : name === undefined ? new AppList()
+        : isAppName(name) ? new AppPage(name, this.reload) : noSuchApp();
+      this.root.replaceChildren(this.view.root);
+      if (hadFocus)
+        Object.assign(this.root.querySelector("h1") ?? this.root, { tabIndex: -1 }).focus();
+    }
+    updateAges(this.root);
+    await this.view!.load(parts);
   }
 
-  /** Falls back to the first app if the URL names none of these. */
-  private select(names: string[]): void {
-    const name = names.find(one => one === new URLSearchParams(location.search).get("app")) ?? names.at(0);
-    if (name === this.panel?.name)
-      return;
-    this.panel?.root.remove();
-    this.panel = name === undefined ? undefined : new AppPanel(name, this.reload);
-    if (this.panel)
-      this.list.root.after(this.panel.root);
-  }
-
-  private nameButton(name: string, isSelected: boolean): HTMLElement {
-    const button = el("button", { type: "button", class: "link", "aria-pressed": String(isSelected) }, name);
-    button.addEventListener("click", () => {
-      history.pushState(null, "", `/apps?app=${name}`);
-      this.select([name]);
-      this.reload();
-    });
-    return button;
+  /** Drops the view with its forms, its dialog and what it follows. */
+  leave(): void {
+    this.root.replaceChildren();
+    this.shown = this.view = undefined;
   }
 }
 
-async function listApps(cursor: unknown): Promise<Paged<App>> {
-  const own = onlyApps();
-  return own ? { items: (await Promise.all(own.map(findApp))).flatMap(found => found?.app ?? []) }
-    : get(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
+/** Until 0.6.0 an app was at /apps?app=NAME. */
+function redirectEarlierAddress(): void {
+  const name = new URLSearchParams(location.search).get("app");
+  if (name && location.pathname === "/apps")
+    history.replaceState(null, "", `/apps/${encodeURIComponent(name).replaceAll(".", "_")}`);
 }
 
-function stateOf(app: App): HTMLElement {
-  return app.isDisabled ? stateLabel("disabled")
-    : stateLabel(app.formation?.state ?? "running", app.hasPassword ? "password" : app.isPublic ? "public" : "private");
-}
-
-function restartOf({ name }: App): Action {
-  return { name: "restart", warning: "all its instances are replaced", run: () => post(`apps/${name}/restart`) };
-}
-
-function switchOf({ name, isDisabled }: App): Action {
-  return isDisabled
-    ? { name: "enable", run: () => post(`apps/${name}/enable`) }
-    : { name: "disable", warning: "its requests fail and its triggers pause", run: () => post(`apps/${name}/disable`) };
+function noSuchApp(): View {
+  const root = card("Not found", "", emptyState("No app can have this name", el("a", { href: "/apps" }, "All apps")));
+  return { root, load: async () => undefined };
 }

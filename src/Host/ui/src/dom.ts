@@ -1,6 +1,6 @@
 import { group, quil } from "./format";
 
-type Child = Node | string | number | null | undefined | false;
+export type Child = Node | string | number | null | undefined | false;
 
 /** A number or a time, with an optional unit. Such a cell is never wrapped. */
 const figure = /^[\d\u00a0.:-]{1,24}( \w{1,3})?$/;
@@ -73,6 +73,11 @@ export function stats(values: Record<string, string>): HTMLElement {
     one.set(value);
     return one.root;
   }));
+}
+
+/** Shows the parts between backticks as code. */
+export function withCode(sentence: string): (string | HTMLElement)[] {
+  return sentence.split("`").map((part, index) => index % 2 === 0 ? part : el("code", {}, part));
 }
 
 /** An amount in QUIL, with the exact units as a tooltip. */

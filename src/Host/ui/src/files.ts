@@ -1,8 +1,9 @@
 import "./services.css";
+import { Action } from "./action";
 import { Bucket, get, Items, linkTo, send, StoredObject } from "./api";
 import { el } from "./dom";
 import { bytes, time } from "./format";
-import { Action, Listing, ServiceCard } from "./service-card";
+import { Listing, ServiceCard } from "./service-card";
 
 interface Page { items: StoredObject[]; isTruncated: boolean; next: string; nextVersion?: string }
 

@@ -1,4 +1,5 @@
-import { Action, call } from "./service-card";
+import { Action } from "./action";
+import { call } from "./service-card";
 
 interface Grant { GrantId: string; GranteePrincipal: string; Operations: string[]; Constraints?: object }
 

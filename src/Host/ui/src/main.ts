@@ -11,7 +11,7 @@ import { Live } from "./live";
 import { Machines } from "./machines";
 import { Market } from "./market";
 import { Members } from "./members";
-import { Menu } from "./menu";
+import { Menu, pageOf } from "./menu";
 import { Mesh } from "./mesh";
 import { NodePage } from "./node";
 import { Overview } from "./overview";
@@ -35,7 +35,7 @@ class App {
   private readonly note = el("div", { class: "note", role: "status" });
   private readonly health = el("div", { class: "health", role: "status" });
   private readonly view = new PageView();
-  private readonly menu = new Menu(() => this.show());
+  private readonly menu = new Menu();
   private readonly signIn = signInPage();
   private readonly signOut = el("button", { type: "button", class: "sign-out", hidden: "" }, "sign out");
   private statusRetry?: number;
@@ -58,7 +58,7 @@ class App {
       this.signOut, theme),
       this.menu.root, el("div", {}, this.note, this.health, this.view.root));
     this.menu.add("", "/", "Overview", new Overview());
-    this.menu.add("Build", "/apps", "Apps", new Apps(() => this.view.reload()));
+    this.menu.add("Build", "/apps", "Apps", new Apps(() => this.view.update()));
     this.menu.add("Build", "/files", "Files", new Files());
     this.menu.add("Build", "/services", "Services", new Services());
     this.menu.add("Build", "/query", "Query", new Query());
@@ -83,8 +83,10 @@ class App {
       await new Promise(resolve => setTimeout(resolve, 2000));
     this.showNote("");
     addEventListener("unauthorized", () => void this.hasSession());
+    addEventListener("popstate", () => this.show());
     if (onlyApps()) {
-      history.replaceState(null, "", "/apps");
+      if (pageOf(location.pathname) !== "/apps")
+        history.replaceState(null, "", "/apps");
       this.menu.root.replaceChildren();
       this.show();
       return;
@@ -108,7 +110,6 @@ class App {
       this.view.refresh(this.mesh);
     });
     await live.open();
-    addEventListener("popstate", () => this.show());
     this.show();
     await this.loadStatus();
   }
@@ -143,7 +144,7 @@ class App {
 
   private onStatus(status: Status): void {
     text(this.name, status.name);
-    document.title = `${status.name} · QuilActors`;
+    this.showTitle();
     const ready = status.health?.ready ?? true;
     const misleads = !ready && ["Following", "Leading"].includes(status.phase);
     text(this.phase, misleads ? "Not ready" : status.phase);
@@ -162,6 +163,14 @@ class App {
 
   private show(): void {
     this.view.show(this.menu.select());
+    this.showTitle();
+  }
+
+  /** The browser's history lists an app's tab by this. */
+  private showTitle(): void {
+    const [, top, ...parts] = location.pathname.split("/");
+    const place = top === "apps" && parts.join(" ");
+    document.title = [place, this.name.textContent, "QuilActors"].filter(Boolean).join(" · ");
   }
 }
 

@@ -1,13 +1,15 @@
 import "./overview.css";
-import { describe, Earnings, get, Members, Status } from "./api";
+import { describe, Earnings, get, may, Members, Status } from "./api";
 import { App, Paged, totals } from "./app-api";
+import { wayLinks } from "./app-new";
 import { stateLabel } from "./app-processes";
-import { card, el, note, number, placeholder, table } from "./dom";
+import { card, el, note, number, placeholder, table, withCode } from "./dom";
 import { group, quil } from "./format";
 import { StorageStatus } from "./storage";
 import {
   appsVerdict, BackupStatus, backupVerdict, dataVerdict, isTroubled, recoveryVerdict, stateOfApp, Verdict,
 } from "./verdicts";
+import { section } from "./widgets";
 
 const appsShown = 10;
 
@@ -20,18 +22,19 @@ export class Overview {
   };
   private readonly attention = el("div", {}, placeholder());
   private readonly appRows = table(["app", "state", "version", "calls", "errors", "address"], "");
-  private readonly appList = card("Your apps", "wide", this.appRows.root);
-  private readonly firstApp = card("Deploy your first app", "wide first-app",
-    el("pre", {}, "quil app new hello --from js\nquil app deploy hello --public"),
-    el("p", { class: "dim" }, ...withCode("Or deploy the folder of your own Node.js, Python, .NET or Go server, "
-      + "which needs bubblewrap and `quil.apps.processes = on`. For the keys of S3, run `quil env`.")));
+  private readonly newApp = el("a", { class: "button", href: "/new" }, "New app");
+  private readonly appList = section("Your apps", [this.newApp], this.appRows.root);
+  private readonly firstApp = card("Deploy your first app", "wide first-app");
   readonly root = el("main", { class: "overview" }, ...Object.values(this.answers).map(answer => answer.root),
-    card("Needs attention", "wide attention", this.attention), this.appList, this.firstApp);
+    this.firstApp, card("Needs attention", "wide attention", this.attention), this.appList);
   private health: Status["health"];
   private troubled: App[] = [];
 
   constructor() {
     this.firstApp.hidden = true;
+    this.firstApp.append(wayLinks(), el("p", { class: "dim" }, ...withCode(
+      "From a terminal, `quil app deploy FOLDER --public` deploys a project, and `quil env` prints the keys of S3.")));
+    this.appList.classList.add("wide");
   }
 
   /** Each answer appears by itself, because some requests wait or fail while there is no majority. */
@@ -64,14 +67,15 @@ export class Overview {
 
   private showApps(apps: App[]): void {
     this.appList.hidden = apps.length === 0;
-    this.firstApp.hidden = apps.length > 0;
+    this.firstApp.hidden = apps.length > 0 || !may("all");
+    this.newApp.hidden = !may("all");
     const shown = apps.toSorted((a, b) => Number(isTroubled(b)) - Number(isTroubled(a))).slice(0, appsShown);
     this.troubled = shown.filter(isTroubled);
     this.showAttention();
     this.appRows.rows(shown.map(app => {
       const { calls, errors } = totals(app);
       return [
-        el("a", { href: `/apps?app=${encodeURIComponent(app.name)}` }, app.name), stateLabel(stateOfApp(app)),
+        el("a", { href: `/apps/${app.name}` }, app.name), stateLabel(stateOfApp(app)),
         app.version, group(calls), el("span", { class: errors > 0 ? "error" : "" }, group(errors)),
         app.url && el("a", { href: app.url, target: "_blank", rel: "noopener noreferrer" }, app.url),
       ];
@@ -108,9 +112,4 @@ function earningsVerdict({ pending, totalUnits, hourUnits, confirmedUnits }: Ear
 function problem(isFault: boolean, message: string, fix: string): HTMLElement {
   return el("p", { class: "problem" }, el("b", { class: isFault ? "error" : "warn" }, isFault ? "Fault" : "Warning"),
     el("span", {}, ...withCode(message), el("br"), el("span", { class: "dim" }, ...withCode(fix))));
-}
-
-/** Shows the parts between backticks as code. */
-function withCode(sentence: string): (string | HTMLElement)[] {
-  return sentence.split("`").map((part, index) => index % 2 === 0 ? part : el("code", {}, part));
 }

@@ -7,6 +7,8 @@ export interface Page {
   load(): Promise<void>;
   /** Fetches only what the event stream does not deliver. Defaults to `load`. */
   refresh?(): Promise<void>;
+  /** Called when another page takes its place. */
+  leave?(): void;
   pollMilliseconds?: number;
 }
 
@@ -31,9 +33,18 @@ export class PageView {
   }
 
   show(page: Page): void {
-    this.page = page;
-    this.content.replaceChildren(page.root);
+    if (page !== this.page) {
+      this.page?.leave?.();
+      this.page = page;
+      this.content.replaceChildren(page.root);
+    }
     this.reload();
+  }
+
+  /** Fetches the page at once, without saying that it is loading. */
+  update(): void {
+    if (this.page !== undefined)
+      void this.fetch(this.page);
   }
 
   reload(): void {

@@ -1,24 +1,7 @@
+import { Action, inputOf, valueOf } from "./action";
 import { describe, may, post } from "./api";
+import { Dialogs } from "./dialogs";
 import { card, el, table, text } from "./dom";
-
-/** An initial value, a list of choices, a text of several lines, a password or a time. */
-type Field = string | string[] | { lines?: string; secret?: boolean; time?: boolean };
-
-/** An action that the user can run. If it returns a string or an element, that is displayed. */
-export interface Action {
-  name: string;
-  /** The form fields by label. */
-  fields?: Record<string, Field>;
-  /** The text of the form's button, if that is not the name. */
-  submit?: string;
-  /** Whether the form stays above its result. */
-  staysOpen?: boolean;
-  /** It is hidden from sessions without this right; the default is "all". */
-  needs?: "deploy";
-  /** The confirmation text of an irreversible action. */
-  warning?: string;
-  run(...values: string[]): Promise<unknown>;
-}
 
 export interface Listing<T> {
   title: string;
@@ -46,7 +29,8 @@ export class ServiceCard<T> {
   private page?: unknown;
   private shown = "";
 
-  constructor(private readonly listing: Listing<T>) {
+  /** @param dialogs Without them, a form opens below the list. */
+  constructor(private readonly listing: Listing<T>, private readonly dialogs?: Dialogs) {
     this.rows = table([...listing.columns, ""], listing.empty);
     this.root = card(listing.title, "", this.adds, this.rows.root, this.pages, this.trouble, this.outcome);
   }
@@ -84,7 +68,8 @@ export class ServiceCard<T> {
   }
 
   private buttons(acts: Action[], subject?: string | number): HTMLElement[] {
-    return acts.filter(act => may(act.needs ?? "all")).map(act => this.button(act, subject));
+    return this.dialogs?.buttons(acts, subject)
+      ?? acts.filter(act => may(act.needs ?? "all")).map(act => this.button(act, subject));
   }
 
   private button(act: Action, subject: string | number = ""): HTMLElement {
@@ -114,27 +99,11 @@ export class ServiceCard<T> {
     try {
       const result = await act.run(...values);
       const shown = typeof result === "string" ? [el("pre", {}, result)] : result instanceof Node ? [result] : [];
-      this.outcome.replaceChildren(...act.staysOpen && form ? [form] : [], ...shown);
+      this.outcome.replaceChildren(...shown);
     } catch (error) {
       this.outcome.replaceChildren(form ?? "", el("p", { class: "trouble" }, (error as Error).message));
       form?.querySelector<HTMLElement>("input, textarea")?.focus();
     }
     await this.load();
   }
-}
-
-function inputOf(field: Field): HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement {
-  if (typeof field === "string")
-    return el("input", { value: field });
-  if (Array.isArray(field))
-    return el("select", {}, ...field.map(choice => el("option", {}, choice)));
-  if (field.time)
-    return el("input", { type: "datetime-local", step: "1", required: "" });
-  return field.secret ? el("input", { type: "password", autocomplete: "new-password" })
-    : el("textarea", { rows: "6", spellcheck: "false", autocapitalize: "off" }, field.lines);
-}
-
-/** The first line of a file keeps its indentation. */
-function valueOf(input: ReturnType<typeof inputOf>): string {
-  return input instanceof HTMLTextAreaElement ? input.value : input.value.trim();
 }

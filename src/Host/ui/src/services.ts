@@ -1,8 +1,9 @@
 import "./services.css";
+import { Action } from "./action";
 import { el } from "./dom";
 import { group, time } from "./format";
 import { sharing } from "./key-sharing";
-import { Action, call, Listing, ServiceCard } from "./service-card";
+import { call, Listing, ServiceCard } from "./service-card";
 
 interface Queue { Name: string; Arn: string; Visible: number; InFlight: number; Delayed: number; DeadLetters?: string }
 interface Received { Body: string; ReceiptHandle: string }

@@ -25,7 +25,7 @@ export const isTroubled = (app: App) => ["down", "failed", "degraded"].includes(
 
 export function appsVerdict({ items, next }: Paged<App>): Verdict {
   if (items.length === 0)
-    return { tone: "plain", headline: "None yet", detail: "The commands below deploy the first one." };
+    return { tone: "plain", headline: "None yet", detail: "A Git repository, a Compose file or an image becomes one." };
   const states = items.map(stateOfApp);
   const detail = [...new Set(states)].map(state => `${states.filter(one => one === state).length} ${state}`).join(", ")
     + (next ? `, among the first ${group(items.length)}.` : ".");

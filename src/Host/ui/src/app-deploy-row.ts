@@ -1,0 +1,92 @@
+import { Action } from "./action";
+import { may, post } from "./api";
+import { AppDetail, Build } from "./app-api";
+import { Deploy, isOpen } from "./app-history";
+import { AppContext, pathOfBuild } from "./app-state";
+import { el, withCode } from "./dom";
+import { duration } from "./format";
+import { age, badge, Tone } from "./widgets";
+
+const looks: Record<string, [string, Tone]> = {
+  live: ["Live", "good"], deployed: ["Inactive", "plain"], waiting: ["Waiting", "busy"], building: ["Building", "busy"],
+  planning: ["Planning", "busy"], deploying: ["Deploying", "busy"], planned: ["Plan", "plain"], held: ["Held", "warn"],
+  failed: ["Failed", "bad"], cancelled: ["Cancelled", "plain"], replaced: ["Replaced", "plain"],
+  skipped: ["Skipped", "plain"],
+};
+
+export const deployBadge = (state: string) => badge(...looks[state] ?? [state]);
+
+export const apiPathOf = (build: Build) => `apps/${build.app}/builds/${build.number}`;
+
+/** @param isLinked Whether it leads to the log of its build. */
+export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetail, isLinked = true): HTMLElement {
+  const { build, version, state } = deploy;
+  const { commit, branch, author, caller } = { ...version, ...build };
+  const seconds = build?.ended && (Date.parse(build.ended) - Date.parse(build.created)) / 1000;
+  const facts = [
+    commit && el("code", { title: commit }, commit.slice(0, 7)), branch, author,
+    build && `build ${build.number}`, version && `version ${version.version}`, `started by ${caller ?? version?.user}`,
+  ];
+  const log = build && isLinked && may("deploy")
+    && el("a", { class: "button", href: pathOfBuild(build), "aria-label": `Log: ${nameOf(deploy)}` }, "Log");
+  const trouble = ["live", "cancelled"].includes(state) ? undefined : build?.error;
+  return el("li", { class: `deploy ${state}` }, deployBadge(state),
+    el("div", { class: "deploy-what" }, el("b", {}, titleOf(deploy)),
+      el("p", { class: "facts" }, ...facts.filter(Boolean).map(fact => el("span", {}, fact))),
+      trouble && el("p", { class: state === "failed" ? "cause error" : "cause dim" }, ...withCode(trouble))),
+    el("div", { class: "deploy-when" }, age(deploy.started), seconds ? el("span", {}, `took ${duration(seconds)}`) : ""),
+    el("div", { class: "buttons" },
+      ...context.dialogs.buttons(actsOf(context, deploy, detail), nameOf(deploy)), log));
+}
+
+function titleOf({ build, version }: Deploy): string {
+  if (version?.copyOf)
+    return `Access changed, with the files of version ${version.copyOf}`;
+  return build?.subject || version?.subject
+    || (build ? `${build.isPlan ? "Plan" : "Build"} ${build.number}` : `Version ${version!.version}`);
+}
+
+function nameOf({ build, version }: Deploy): string {
+  const commit = (build?.commit ?? version?.commit)?.slice(0, 7);
+  return [commit, version ? `version ${version.version}` : `build ${build!.number}`].filter(Boolean).join(", ");
+}
+
+function actsOf(context: AppContext, deploy: Deploy, detail?: AppDetail): Action[] {
+  const { build, version, state } = deploy;
+  const canActivate = version && version.version !== detail!.app.version && state !== "deploying";
+  return [...build ? buildActs(context, build) : [], ...canActivate ? [rollback(context, deploy, detail!)] : []];
+}
+
+function rollback({ name }: AppContext, deploy: Deploy, detail: AppDetail): Action {
+  const { version } = deploy.version!;
+  const isEarlier = version < detail.app.version;
+  return {
+    name: isEarlier ? "Roll back" : "Make live", needs: "deploy", done: `Version ${version} is live.`,
+    title: isEarlier ? `Roll back to ${nameOf(deploy)}` : `Make ${nameOf(deploy)} live`,
+    help: `The code and the settings of "${titleOf(deploy)}" go live again, without a build. The data stays as it is.`,
+    run: () => post(`apps/${name}/rollback?version=${version}`),
+  };
+}
+
+function buildActs({ go }: AppContext, build: Build): Action[] {
+  const path = apiPathOf(build);
+  const start = async (verb: string) => go(pathOfBuild(await post<Build>(`${path}/${verb}`)));
+  const cancel: Action = { name: "Cancel", needs: "deploy", run: () => post(`${path}/cancel`) };
+  if (isOpen(build))
+    return [cancel];
+  if (build.canRepeat === false)
+    return build.state === "held" ? [cancel] : [];
+  if (build.state === "held") {
+    const gains = Object.entries(build.gains ?? {}).map(([name, value]) => value ? `${name} (${value})` : name);
+    const warning = `The app gets ${gains.join("; ")}.`;
+    return [{ name: "Approve", title: `Approve build ${build.number}`, warning, run: () => start("approve") }, cancel];
+  }
+  if (build.state === "planned")
+    return [{ name: "Deploy this plan", needs: "deploy", run: () => start("repeat") }];
+  return [{
+    name: "Redeploy", title: `Redeploy build ${build.number}`, needs: "deploy",
+    help: "The same source is built again, with the current variables and settings.",
+    fields: { "Pull the images again": { isChecked: false, hint: "Otherwise each service keeps its live image." } },
+    run: pulls => start(pulls ? "repeat?flag=--pull" : "repeat"),
+  }];
+}
