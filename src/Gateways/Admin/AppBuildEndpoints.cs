@@ -19,6 +19,8 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     public IReadOnlyList<AdminHandler> Handlers =>
     [
         AppBuildRoutes.Latest.Handle(context, LatestAsync),
+        AppBuildRoutes.Drafts.Handle(context, static async (http, apps) => new DraftsView(
+            (await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted)).Drafts ?? [])),
         AppBuildRoutes.List.Handle(context, static async (http, apps)
             => ListOf(await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted))),
         AppBuildRoutes.Submit.Handle(context, SubmitAsync),

@@ -24,6 +24,10 @@ static class AppBuildRoutes
         "GET builds", "List the newest build of the 20 apps that were built last", BuildViewJson.Default)
     { Right = AdminRight.Read };
 
+    public static readonly AdminRoute<DraftsView> Drafts = new(
+        "GET drafts", "List the apps that are not deployed yet", BuildViewJson.Default)
+    { Right = AdminRight.Read };
+
     public static readonly AdminRoute<ItemList<BuildView>> List = new(
         "GET apps/{app}/builds", "List an app's builds, the newest first", BuildViewJson.Default)
     { Commands = "quil app builds ls", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };

@@ -39,6 +39,10 @@ sealed record BuildView(
             .Select(GitNames.Printable));
 }
 
+/// <summary>The names that have builds, variables or settings, but no deployed app.</summary>
+/// <param name="Names">The first 100, sorted.</param>
+sealed record DraftsView(IReadOnlyList<string> Names);
+
 /// <summary>A part of a build's log.</summary>
 /// <param name="Next">Absent after the last part of a finished build.</param>
 sealed record BuildLogView(BuildView Build, string Text, int? Next);
@@ -64,6 +68,7 @@ sealed record PasswordView(string Password);
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(ItemList<BuildView>))]
 [JsonSerializable(typeof(BuildLogView))]
+[JsonSerializable(typeof(DraftsView))]
 [JsonSerializable(typeof(SourceView))]
 [JsonSerializable(typeof(SourceChange))]
 [JsonSerializable(typeof(AccessChange))]

@@ -51,6 +51,18 @@ public sealed class DeployListTests : BuildTest
         Assert.Contains("build 1 of this app", LogOfNew("app0", isByAdmin: false));
     }
 
+    [Fact]
+    public void A_name_is_a_draft_from_its_first_setting_until_its_first_deploy()
+    {
+        Configure(new() { Branch = "main" });
+        Assert.Equal(["shop"], Ask<BuildList>(BuildCalls.Latest()).Drafts);
+
+        Push();
+        Build(Shop);
+
+        Assert.Empty(Ask<BuildList>(BuildCalls.Latest()).Drafts!);
+    }
+
     [Theory]
     [InlineData("https://Wiki.example.org/", "wiki.example.org")]
     [InlineData("http://wiki.example.org:8080/page?a=1", "wiki.example.org")]

@@ -128,7 +128,11 @@ sealed record SourceState(
     public IReadOnlyList<string>? ListedForBuilds { get; init; }
 }
 
-sealed record BuildList(IReadOnlyList<BuildRow> Items);
+sealed record BuildList(IReadOnlyList<BuildRow> Items)
+{
+    /// <summary>From <see cref="BuildCalls.Latest"/>: the first names that have a source, but no app.</summary>
+    public IReadOnlyList<string>? Drafts { get; init; }
+}
 
 /// <param name="Next">The position in the log after the text.</param>
 sealed record BuildProgress(BuildRow Build, string Text, int Next);

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Apps;
 sealed class BuildService(TableTransaction tx, Input input)
 {
     public const string Feature = "a build on a member";
-    const int LatestMax = 20;
+    const int LatestMax = 20, DraftsMax = 100;
 
     static readonly TimeSpan WorkWait = TimeSpan.FromSeconds(20), LogWait = TimeSpan.FromSeconds(2);
 
@@ -83,7 +83,14 @@ sealed class BuildService(TableTransaction tx, Input input)
     [
         .. tx.Rows.Under(AppSource.Prefix).Select(row => BuildRows.Newest(tx, row.Key[AppSource.Prefix.Length..]))
             .OfType<BuildRow>().OrderByDescending(static one => one.Id).Take(LatestMax),
-    ]);
+    ])
+    {
+        Drafts =
+        [
+            .. tx.Rows.Under(AppSource.Prefix).Select(static row => row.Key[AppSource.Prefix.Length..])
+                .Where(name => tx.Rows[AppRows.Prefix + name] is null).Take(DraftsMax),
+        ],
+    };
 
     SourceState Configure()
     {
