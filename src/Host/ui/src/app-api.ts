@@ -51,9 +51,9 @@ export interface Build {
   isPlan?: boolean; isSkipped?: boolean; canRepeat?: boolean;
 }
 export interface Source {
-  pushUrl?: string; flags: string[]; logins: string[]; compose?: string; branch?: string; repository?: string;
-  hookUrl?: string; hookSecret?: string; problem?: string; previews?: { password: string };
-  branches: Record<string, string>; previewOf?: string; path?: string;
+  pushUrl?: string; flags: string[]; variables: string[]; logins: string[]; compose?: string; branch?: string;
+  repository?: string; hookUrl?: string; hookSecret?: string; problem?: string;
+  previews?: { password: string }; branches: Record<string, string>; previewOf?: string; path?: string;
 }
 export interface AppDetail {
   app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;

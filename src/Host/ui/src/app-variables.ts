@@ -32,12 +32,21 @@ export function entriesOf(lines: string, forBuilds?: boolean): NonNullable<Chang
   return Object.fromEntries(Object.entries(parseVariables(lines)).map(([name, value]) => [name, { value, forBuilds }]));
 }
 
+const isRefusal = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 400;
+
+function earlierLists(secrets: string[], ofBuilds: string[]): Variables {
+  const items = [...new Set([...secrets, ...ofBuilds])].toSorted().map((name): Variable => {
+    const [forApp, forBuilds] = [secrets.includes(name), ofBuilds.includes(name)];
+    return { name, forApp, forBuilds, kind: !forApp ? "build-only" : forBuilds ? "separate" : "app-only" };
+  });
+  return { items, needsBuild: false };
+}
+
 export async function changeVariables(app: string, change: Change, isDeferred: boolean): Promise<unknown> {
   try {
     return await post(`apps/${app}/variables`, { ...change, isDeferred });
   } catch (error) {
-    const isRefused = error instanceof ApiError && error.status === 400;
-    if (!isRefused || (await get<{ level: number }>("upgrade")).level >= listLevel)
+    if (!isRefusal(error) || (await get<{ level: number }>("upgrade")).level >= listLevel)
       throw error;
     return changeEarlierLists(app, change, isDeferred, error);
   }
@@ -70,11 +79,12 @@ export class VariablesTab implements Tab {
     this.path = `apps/${context.name}`;
   }
 
-  async show({ detail }: AppState): Promise<void> {
+  async show({ detail, source }: AppState): Promise<void> {
     const request = ++this.requested;
-    const secrets = (detail?.secrets ?? []).map((name): Variable =>
-      ({ name, kind: "app-only", forApp: true, forBuilds: false }));
-    const list = may("all") ? await get<Variables>(`${this.path}/variables`) : { items: secrets, needsBuild: false };
+    const earlier = earlierLists(detail?.secrets ?? [], source?.variables ?? []);
+    // A leader of an earlier release refuses the request.
+    const list = !may("all") ? earlier : await get<Variables>(`${this.path}/variables`)
+      .catch(error => isRefusal(error) ? earlier : Promise.reject(error));
     if (request < this.applied)
       return;
     this.applied = request;
