@@ -36,6 +36,7 @@ static class AppViews
         Branch = version.Origin?.Branch,
         Author = version.Origin?.Author,
         Subject = version.Origin?.Subject,
+        CopyOf = version.CopyOf,
     };
 
     static AppNodeView NodeOf(AppRow app, MemberApps member)

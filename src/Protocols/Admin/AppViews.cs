@@ -103,6 +103,9 @@ sealed record AppVersionView(int Version, Instant Deployed, string User)
 
     /// <summary>The first line of the commit's message.</summary>
     public string? Subject { get; init; }
+
+    /// <summary>The version whose files it has, if only the app's access was changed.</summary>
+    public int? CopyOf { get; init; }
 }
 
 /// <summary>An app after a change, which is committed even if some nodes are pending.</summary>

@@ -140,6 +140,10 @@ await withBrowser(async newPage => {
   assert.equal(await visit(), "canary again 4");
   await act("Change: Outbound access", { "Outbound access": { choice: "Nothing" } });
   await see("Access", /^Nothing$/);
+  await tab("Deploys");
+  await see(deploy(good).first(), "version 1 with other access");
+  await see(deploy(good).first(), /^Live$/);
+  await tab("Settings");
 
   // The address of a removed app must not show another app.
   await act("Remove: The app", { "Delete its data too": true, "Type the app's name": app });

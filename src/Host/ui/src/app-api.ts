@@ -48,7 +48,7 @@ export interface AppVersion {
 export interface Build {
   app: string; number: number; state: string; caller: string; commit?: string; branch?: string; author?: string;
   subject?: string; created: string; ended?: string; version?: number; error?: string; gains?: Record<string, string>;
-  isPlan?: boolean; isSkipped?: boolean; canRepeat?: boolean;
+  isPlan?: boolean; canRepeat?: boolean;
 }
 export interface Source {
   pushUrl?: string; flags: string[]; variables: string[]; logins: string[]; compose?: string; branch?: string;

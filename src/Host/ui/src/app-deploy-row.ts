@@ -25,7 +25,8 @@ export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetai
   const seconds = build?.ended && (Date.parse(build.ended) - Date.parse(build.created)) / 1000;
   const facts = [
     commit && el("code", { title: commit }, commit.slice(0, 7)), branch, author,
-    build && `build ${build.number}`, version && `version ${version.version}`, `started by ${caller ?? version?.user}`,
+    build && `build ${build.number}`, version && `version ${version.version}`,
+    version?.copyOf ? `version ${version.copyOf} with other access` : `started by ${caller ?? version?.user}`,
   ];
   const log = build && isLinked && may("deploy")
     && el("a", { class: "button", href: pathOfBuild(build), "aria-label": `Log: ${nameOf(deploy)}` }, "Log");
@@ -40,8 +41,6 @@ export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetai
 }
 
 function titleOf({ build, version }: Deploy): string {
-  if (version?.copyOf)
-    return `Access changed, with the files of version ${version.copyOf}`;
   return build?.subject || version?.subject
     || (build ? `${build.isPlan ? "Plan" : "Build"} ${build.number}` : `Version ${version!.version}`);
 }
@@ -63,7 +62,8 @@ function rollback({ name }: AppContext, deploy: Deploy, detail: AppDetail): Acti
   return {
     name: isEarlier ? "Roll back" : "Make live", needs: "deploy", done: `Version ${version} is live.`,
     title: isEarlier ? `Roll back to ${nameOf(deploy)}` : `Make ${nameOf(deploy)} live`,
-    help: `The code and the settings of "${titleOf(deploy)}" go live again, without a build. The data stays as it is.`,
+    help: `"${titleOf(deploy)}" goes live again without a build, with the public and outbound access that it had. `
+      + "The data stays as it is.",
     run: () => post(`apps/${name}/rollback?version=${version}`),
   };
 }

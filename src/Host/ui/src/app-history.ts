@@ -30,7 +30,7 @@ export function deploysOf(builds: Build[], detail?: AppDetail): Deploy[] {
 export function stateOfBuild(build: Build): string {
   if (build.state === "running")
     return build.isPlan ? "planning" : build.version ? "deploying" : "building";
-  return build.isSkipped ? "skipped" : build.state;
+  return build.state;
 }
 
 /** The first version of a process app is the app's version before it has started, and also if it never does. */
