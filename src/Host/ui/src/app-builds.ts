@@ -54,7 +54,7 @@ export function startPlan(app: string, flags: string[], compose?: string): Promi
     compose === undefined ? undefined : new Blob([compose], { type: "application/yaml" }));
 }
 
-/** The log of a plan, which ends with the button that deploys it. */
+/** The log of a plan, which ends with the button that deploys it, or with the event `plan-failed`. */
 export function planView(plan: Build, go: (path: string) => void): HTMLElement {
   const [head, foot] = [new Slot("plan-head", ""), new Slot("", "")];
   head.root.role = "status";
@@ -67,6 +67,8 @@ export function planView(plan: Build, go: (path: string) => void): HTMLElement {
       el("h3", {}, `Plan for ${build.app}`), deployBadge(stateOfBuild(build)),
       build.error && el("p", { class: "cause error" }, ...withCode(build.error)),
     ]);
+    if (build.state === "failed")
+      root.dispatchEvent(new Event("plan-failed", { bubbles: true }));
     foot.draw(build.state, () => [build.state === "planned" && deployForm(build)]);
   }
 

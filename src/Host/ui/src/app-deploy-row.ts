@@ -9,7 +9,7 @@ import { age, badge, Tone } from "./widgets";
 
 const looks: Record<string, [string, Tone]> = {
   live: ["Live", "good"], deployed: ["Inactive", "plain"], waiting: ["Waiting", "busy"], building: ["Building", "busy"],
-  planning: ["Planning", "busy"], deploying: ["Deploying", "busy"], planned: ["Plan", "plain"], held: ["Held", "warn"],
+  planning: ["Planning", "busy"], deploying: ["Deploying", "busy"], planned: ["Planned", "plain"], held: ["Held", "warn"],
   failed: ["Failed", "bad"], cancelled: ["Cancelled", "plain"], replaced: ["Replaced", "plain"],
   skipped: ["Skipped", "plain"],
 };

@@ -19,7 +19,7 @@ interface Entry { name: string; app?: App; build?: Build }
 export class AppList {
   private readonly list = new Slot("card");
   private readonly others = may("read") ? [new ServiceCard(jobsOf()), diskCard()] : [];
-  readonly root = el("div", { class: "stack" },
+  readonly root = el("div", { class: "stack app-list" },
     el("div", { class: "page-head" }, el("h1", {}, "Apps"),
       el("div", { class: "buttons" }, may("all") && el("a", { class: "button primary", href: "/new" }, "New app"))),
     this.list.root, ...this.others.map(one => one.root));
@@ -61,8 +61,9 @@ function rowOf({ name, app, build }: Entry): HTMLElement {
 }
 
 function buildLine(build: Build): HTMLElement {
-  return el("p", { class: "last-build" }, build.state !== "deployed" && deployBadge(stateOfBuild(build)),
-    el("span", {}, build.subject || `Build ${build.number}`), age(build.created));
+  const isNotable = build.state !== "deployed" && (build.state !== "planned" || Boolean(build.subject));
+  return el("p", { class: "last-build" }, isNotable && deployBadge(stateOfBuild(build)),
+    el("span", {}, build.subject || `${build.isPlan ? "Plan" : "Build"} ${build.number}`), age(build.created));
 }
 
 function factsOf(app: App): HTMLElement {

@@ -118,9 +118,10 @@ export class NewApp {
         return way.start(app, flagsOf(values), values, go);
       },
     };
-    const plan = el("div", { class: "card" }, way.submit
+    const intro = way.submit
       ? emptyState("Then push", "The app's page shows the two commands, and follows the build.")
-      : emptyState("The plan appears here", "It shows what would run. Nothing is deployed before you agree."));
+      : emptyState("The plan appears here", "It shows what would run. Nothing is deployed before you agree.");
+    const plan = el("div", { class: "card" }, intro);
     const form = new Form(act, result => {
       if (result instanceof Node) {
         plan.replaceChildren(result);
@@ -131,6 +132,9 @@ export class NewApp {
     const more = el("details", {}, el("summary", {}, "More options"));
     rarely[0].before(more);
     more.append(...rarely);
+    form.root.addEventListener("submit", () => plan.replaceChildren(intro));
+    // The log's advice may name one of those fields.
+    plan.addEventListener("plan-failed", () => more.open = true);
     return el("div", { class: "new-app" }, section(way.title, [], form.root),
       el("div", { class: "stack plan-side" }, notes, plan));
   }
