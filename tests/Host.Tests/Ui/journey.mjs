@@ -102,7 +102,8 @@ await withBrowser(async newPage => {
   await lookAtTabs("running");
 
   // This one builds until it is cancelled, and the next one does not start.
-  const slow = await commit("Ada Lovelace", "Compile the assets", { "app.conf": 'build = "echo compiling; sleep 999"' });
+  const slow = await commit("Ada Lovelace", "Compile the assets",
+    { "app.conf": 'build = "echo compiling; sleep 999"' });
   const cancelled = assert.rejects(push());
   await see(deploy(slow), "Building");
   await lookAtTabs("busy");

@@ -9,9 +9,9 @@ import { age, badge, Tone } from "./widgets";
 
 const looks: Record<string, [string, Tone]> = {
   live: ["Live", "good"], deployed: ["Inactive", "plain"], waiting: ["Waiting", "busy"], building: ["Building", "busy"],
-  planning: ["Planning", "busy"], deploying: ["Deploying", "busy"], planned: ["Planned", "plain"], held: ["Held", "warn"],
+  planning: ["Planning", "busy"], deploying: ["Deploying", "busy"], planned: ["Planned", "plain"],
   failed: ["Failed", "bad"], cancelled: ["Cancelled", "plain"], replaced: ["Replaced", "plain"],
-  skipped: ["Skipped", "plain"],
+  skipped: ["Skipped", "plain"], held: ["Held", "warn"],
 };
 
 export const deployBadge = (state: string) => badge(...looks[state] ?? [state]);
@@ -35,7 +35,8 @@ export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetai
     el("div", { class: "deploy-what" }, el("b", {}, titleOf(deploy)),
       el("p", { class: "facts" }, ...facts.filter(Boolean).map(fact => el("span", {}, fact))),
       trouble && el("p", { class: state === "failed" ? "cause error" : "cause dim" }, ...withCode(trouble))),
-    el("div", { class: "deploy-when" }, age(deploy.started), seconds ? el("span", {}, `took ${duration(seconds)}`) : ""),
+    el("div", { class: "deploy-when" }, age(deploy.started),
+      seconds ? el("span", {}, `took ${duration(seconds)}`) : ""),
     el("div", { class: "buttons" },
       ...context.dialogs.buttons(actsOf(context, deploy, detail), nameOf(deploy)), log));
 }

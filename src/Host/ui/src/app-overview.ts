@@ -16,7 +16,8 @@ import { callout, emptyState, section, Slot } from "./widgets";
 
 /** What needs attention, the last deploy, and what runs. */
 export class OverviewTab implements Tab {
-  private readonly problems = new Slot("stack", "");
+  private readonly faults = new Slot("stack", "");
+  private readonly warnings = new Slot("stack", "");
   private readonly deploys = new Slot("stack", card("Last deploy", "", new Slot().root));
   private readonly traffic = new Slot("", "");
   private readonly tables = new Slot("stack", "");
@@ -42,7 +43,7 @@ export class OverviewTab implements Tab {
     this.lists.forEach(([list]) => list.root.hidden = true);
     this.running = el("div", { class: "stack", hidden: "" },
       instances, services, this.usage.root, ...others, this.tables.root);
-    this.root = el("div", { class: "stack" }, this.problems.root, this.deploys.root, this.running);
+    this.root = el("div", { class: "stack" }, this.faults.root, this.deploys.root, this.warnings.root, this.running);
   }
 
   async load(): Promise<void> {
@@ -56,7 +57,11 @@ export class OverviewTab implements Tab {
   async show(state: AppState): Promise<void> {
     const { detail, deploys, source } = state;
     const problems = this.problemsOf(state);
-    this.problems.draw(problems.map(one => one.textContent), () => problems);
+    // Any number of warnings must not push the last deploy out of sight.
+    for (const [slot, tone] of [[this.faults, "bad"], [this.warnings, "warn"]] as const) {
+      const own = problems.filter(one => one.classList.contains(tone));
+      slot.draw(own.map(one => one.textContent), () => own);
+    }
     this.deploys.draw([deploys, detail?.app.version, source], () => this.deployCards(state));
     this.running.hidden = this.isMissing = !detail;
     if (!detail)

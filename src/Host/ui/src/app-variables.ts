@@ -44,7 +44,9 @@ function earlierLists(secrets: string[], ofBuilds: string[]): Variables {
 
 export async function changeVariables(app: string, change: Change, isDeferred: boolean): Promise<unknown> {
   try {
-    return await post(`apps/${app}/variables`, { ...change, isDeferred });
+    const result = await post(`apps/${app}/variables`, { ...change, isDeferred });
+    // The notes of a deferred change advise a command, where the page has a button.
+    return isDeferred ? undefined : result;
   } catch (error) {
     if (!isRefusal(error) || (await get<{ level: number }>("upgrade")).level >= listLevel)
       throw error;

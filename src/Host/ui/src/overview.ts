@@ -58,9 +58,9 @@ export class Overview {
       return;
     const rows = [
       ...this.health.issues.toSorted((a, b) => Number(b.isFault) - Number(a.isFault))
-        .map(issue => problem(issue.isFault, issue.message, issue.fix)),
-      ...this.troubled.map(app =>
-        problem(true, `the app ${app.name} is ${stateOfApp(app)}`, `see \`quil app logs ${app.name}\``)),
+        .map(issue => problem(issue.isFault, issue.message, ...withCode(issue.fix))),
+      ...this.troubled.map(app => problem(true, `the app ${app.name} is ${stateOfApp(app)}`,
+        el("a", { href: `/apps/${app.name}/logs` }, "Open its logs"))),
     ];
     this.attention.replaceChildren(...rows.length > 0 ? rows : [note("Nothing. This node passes its health checks.")]);
   }
@@ -109,7 +109,7 @@ function earningsVerdict({ pending, totalUnits, hourUnits, confirmedUnits }: Ear
   };
 }
 
-function problem(isFault: boolean, message: string, fix: string): HTMLElement {
+function problem(isFault: boolean, message: string, ...fix: (string | Node)[]): HTMLElement {
   return el("p", { class: "problem" }, el("b", { class: isFault ? "error" : "warn" }, isFault ? "Fault" : "Warning"),
-    el("span", {}, ...withCode(message), el("br"), el("span", { class: "dim" }, ...withCode(fix))));
+    el("span", {}, ...withCode(message), el("br"), el("span", { class: "dim" }, ...fix)));
 }
