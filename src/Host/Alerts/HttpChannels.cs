@@ -73,7 +73,7 @@ static partial class HttpChannels
         + OldDiscordApi.Replace(url.PathAndQuery, "/api/v10/webhooks/"));
 
     [GeneratedRegex("^/api(/v[1-7])?/webhooks/")]
-    private static partial Regex OldDiscordApi { get; }
+    static partial Regex OldDiscordApi { get; }
 
     static HttpRequestMessage Slack(Uri url, string network, AlertMessage message)
     {
