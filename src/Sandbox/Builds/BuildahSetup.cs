@@ -34,7 +34,7 @@ sealed class BuildahSetup(string? chosen, string? idProblem, OutboundOrigin? mir
     /// <remarks>Version 1.39 remounts the old root after <c>pivot_root</c>, and 1.28 remounts a secret in /dev/shm
     /// without the flags of that mount. The kernel refuses both for the sandbox's own mounts.</remarks>
     string Script => Program is not { } program ? $"echo {Quote(Problem!)}; exit 1" : $"""
-        if ! grep -q . /proc/self/uid_map; then echo {Quote(Unmapped)}; exit 1; fi
+        if ! grep -q . /proc/self/uid_map; then echo {Quote(Unmapped)} >&2; exit 1; fi
         export BUILDAH_ISOLATION=chroot BUILDAH_NOPIVOT=true _CONTAINERS_USERNS_CONFIGURED=done
         export XDG_RUNTIME_DIR=/tmp/buildah TMPDIR=$HOME/buildah CONTAINERS_HELPER_BINARY_DIR={Helpers}
         mkdir -p $XDG_RUNTIME_DIR $TMPDIR

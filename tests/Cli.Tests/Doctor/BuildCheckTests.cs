@@ -25,6 +25,21 @@ public sealed class BuildCheckTests : IDisposable
         Assert.Contains("apt install buildah", (await CheckAsync(broken with { Buildah = "/absent" })).Fix);
     }
 
+    [ClientFact("type buildah bwrap && [ $(id -u) = 0 ]")]
+    public async Task A_bubblewrap_whose_children_lack_capabilities_is_named()
+    {
+        await Tool.RunAsync("sh", "-ec", $"""
+            cd {_folder}; chmod 755 .; mkdir -m 755 bin
+            echo '#!/bin/sh' >bin/bwrap
+            echo 'shift 2; exec '$(command -v bwrap)' --args 3 --cap-drop ALL "$@"' >>bin/bwrap
+            chmod 755 bin/bwrap
+            """);
+        await using var sandbox = new ProcessSandbox(
+            new($"{_folder}/processes") { SearchPath = $"{_folder}/bin:{Programs.SearchPath}" });
+
+        Assert.Contains("bwrap-userns-restrict", (await BuildCheck.RunAsync(sandbox, null, null, default)).Fix);
+    }
+
     static async Task<Finding> CheckAsync(BuildSettings? settings)
         => (await MachineChecks.ProcessesAsync(settings, default)).Single(one => one.Check == "builds");
 }

@@ -57,6 +57,7 @@ public sealed class DockerfileRewriterTests
 
     [Theory]
     [InlineData("COPY --link --chmod=u=rwx,go=rx a b", "COPY --chmod=755 a b", "COPY --chmod=755 a b")]
+    [InlineData("FROM base AS one|FROM base|COPY --from=ONE a b", "COPY --from=one a b", "COPY --from=one a b")]
     [InlineData("COPY --chmod=a+rX a b", "COPY a b", "COPY a b")]
     [InlineData("RUN --network=host --mount=type=secret,id=none a", "RUN a", "RUN --network=host a")]
     [InlineData("HEALTHCHECK --start-interval=1s NONE", "HEALTHCHECK NONE", "HEALTHCHECK --start-interval=1s NONE")]

@@ -106,7 +106,12 @@ sealed class DockerfileRewriter
     List<Instruction> Copy(BuildStage stage, Instruction copy)
     {
         if (copy.ValueOf("--from") is { } from && _result.FindStage(stage.State.Expand(from)) is { } earlier)
+        {
             stage.Needs.Add(earlier);
+            // Buildah knows a stage only by the exact spelling of its name.
+            if (from != earlier.Name && !from.All(char.IsAsciiDigit))
+                copy = copy with { Flags = [$"--from={earlier.Name}", .. copy.Without("--from").Flags] };
+        }
         if (copy.Documents is [])
             return [WithOctalMode(copy, stage.State, SymbolicMode.OfFile, SymbolicMode.OfProgram)];
         var words = Dockerfile.WordsOf(copy.Arguments);
