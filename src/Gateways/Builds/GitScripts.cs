@@ -49,7 +49,8 @@ static class GitScripts
         while [ -n "$above" ]; do
           name=${above##*/}
           case $above in */*) above=${above%/*} ;; *) above= ;; esac
-          git ls-tree "$commit:$above" | grep -v '^040000' | grep -viE '\.(md|txt)$|[[:space:]]licen[cs]e$' >>inputs || :
+          git ls-tree "$commit:$above" | grep -v '^040000' |
+            grep -viE '\.(md|txt)$|[[:space:]]licen[cs]e$' >>inputs || :
           git ls-tree -d --name-only "$commit:$above" | grep -vxF -e "$name" | sed 's,^,../,' >>neighbours
           ! git grep -qE '"workspaces"|^\[(tool\.uv\.)?workspace' "$commit:$above" -- \
             package.json pyproject.toml Cargo.toml || wide=yes

@@ -65,7 +65,7 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
         foreach (var branch in intent.Deletes)
             state = await DeleteAsync(build.App, branch, state);
         if (intent.Ignored > 0)
-            await SayAsync("only branches are deployed, so the tags of this push are ignored\n");
+            await SayAsync("only a branch is deployed, so tags and other refs are ignored\n");
         return intent.Deploys is var (name, id)
             ? await SubmitAsync(build with { Branch = name, Commit = id }, state, pack) : null;
     }
@@ -75,7 +75,7 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
         var preview = state.Previews.FirstOrDefault(one => one.Preview!.Branch == branch);
         if (preview is not null)
         {
-            state = await apps.Builds.CallAsync<SourceState>(BuildCalls.RemovePreview(app, branch), _cancel);
+            state = await apps.Builds.RemovePreviewAsync(app, branch, _cancel);
             _audit.Note($"deleted={preview.App}");
         }
         _deleted.Add(GitNames.Heads + branch);

@@ -60,6 +60,39 @@ public sealed class PushTests(RunningNetwork network)
         Assert.All(["previews=on", "branch=main commit=", "BuildFailed"], text => Assert.Contains(text, audit));
     }
 
+    [ProcessFact("git", "node")]
+    public async Task Git_habits_work()
+    {
+        await using var app = new TestApp(network, "habits").WriteServer(Server, "process.release = echo migrated");
+        var (token, port) = (await TokenAsync("push-habits", "all"), network.Layout.Nodes[0].AppsPort);
+        await GitAsync(app, "init", "-b", "main");
+        await GitAsync(app, "remote", "add", "quil", $"http://me:{token}@127.0.0.1:{port}/.quil/git/{app.Name}");
+        await GitAsync(app, "add", ".");
+        await GitAsync(app, "commit", "-m", "first");
+        await GitAsync(app, "tag", "-am", "release", "v1");
+
+        var first = await MustPushAsync("--follow-tags", "main");
+        Assert.All(["[release] migrated", "-o public", "all that quil.apps.outbound allows", "-o outbound=none"],
+            text => Assert.Contains(text, first));
+        await network.MustAsync("app", "access", app.Name, "--public", "--outbound", "none");
+        Assert.Contains("outbound access: none", await MustPushAsync("v1:main"));
+        Assert.StartsWith("http://", await app.GetAsync());
+
+        await app.CommandAsync("previews", "on");
+        await MustPushAsync("main:feature");
+        Assert.Contains("habits-feature-", await network.MustAsync("app", "ls"));
+        await MustPushAsync("--delete", "feature");
+        Assert.DoesNotContain("habits-feature-", await network.MustAsync("app", "ls"));
+        Assert.Contains("only previews", (await GitAsync(app, "push", "quil", "--delete", "main")).Error);
+
+        async Task<string> MustPushAsync(params string[] words)
+        {
+            var (exit, _, said) = await GitAsync(app, ["push", "quil", .. words]);
+            Assert.True(exit == 0, said);
+            return said;
+        }
+    }
+
     [ProcessFact("git")]
     public async Task A_site_has_a_plan_too()
     {

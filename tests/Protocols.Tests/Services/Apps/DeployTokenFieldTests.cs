@@ -42,6 +42,7 @@ public sealed class DeployTokenFieldTests
     [
         ("AppManifest.Name", Live with { Name = "bank" }),
         ("AppManifest.Outbound", Live with { Outbound = ["*"] }),
+        ("AppManifest.OutboundFlag", Live with { OutboundFlag = ["*"] }),
         ("AppManifest.Http AppHttp.IsPublic", Live with { Http = new(true, [], []) }),
         ("AppHttp.Hosts", Live with { Http = new(false, ["bank.test"], []) }),
         ("AppHttp.Targets HostTarget.Host HostTarget.Target",
@@ -120,6 +121,8 @@ public sealed class DeployTokenFieldTests
         // The registry replaces what a token sends.
         (nameof(AppProcess), "Grant"),
         (nameof(StackService), "Grant"),
+        // The node takes it from the live version, or from the build's lease.
+        (nameof(AppProcess), "IsOpenByDefault"),
     ];
 
     [Fact]

@@ -24,6 +24,9 @@ sealed record PushIntent((string Branch, string Object)? Deploys, IReadOnlyList<
             throw new Refusal(Refusal.Invalid, "this push has no branch, and tags are not stored; to deploy a tag, "
                 + $"push it as TAG:{source.Branch ?? "main"}");
         }
+        // A mirror that has master asks to delete the announced main.
+        if (deploys.Exists(one => IsOwn(one.Name)))
+            deletes.RemoveAll(IsOwn);
         if (deletes.Exists(IsOwn))
         {
             throw new Refusal(Refusal.Invalid,
