@@ -39,9 +39,10 @@ static class OutboundChoice
     public static IEnumerable<string> Notes(AppManifest? live, AppManifest next, FlagAdvice advice)
     {
         var has = $"outbound access: {Describe(next.Outbound)}";
+        var isKnown = live?.Process is not null && live.Outbound.SequenceEqual(next.Outbound);
         if (next.OutboundFlag is not null)
             yield return $"{has}; this choice overrides app.conf, until you drop it with {With(Default)}";
-        else if (advice.IsOnMember && next.Process is not null && live?.Outbound.SequenceEqual(next.Outbound) != true)
+        else if (advice.IsOnMember && next.Process is not null && !isKnown)
             yield return $"{has}; change that with {With(next.Outbound is [] ? OutboundOrigin.Any.Host : None)}";
 
         string With(string value) => advice.Flag(BuildFlags.Outbound, value);
