@@ -76,6 +76,7 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
             _ => null,
         };
         return conflict is not var (flag, hint) ? this : throw new CliException(ExitCode.Usage, "Usage",
-            $"{flag} is for process apps, but the app.conf in {Folder} describes a Wasm app or a site", hint);
+            $"{flags.Advice.Name(flag)} is for process apps, but the app.conf in {Folder} describes a Wasm app or a "
+            + "site", hint);
     }
 }

@@ -42,8 +42,9 @@ sealed class OutboundRelay(
 
     public async Task StartAsync(CancellationToken cancel)
     {
-        // A stack asks for everything by default, so a service hears only of what it tries to reach.
-        foreach (var refusal in spec.Container is { IsService: true } ? [] : names.Refusals)
+        // Stacks, pushed apps and builds ask for everything by default, so they hear only of what they try to reach.
+        var asksForAll = spec is { Container.IsService: true } or { Outbound: ["*"] };
+        foreach (var refusal in asksForAll ? [] : names.Refusals)
             Refuse(refusal);
         _isRedirected = access.Redirects && spec.Outbound.Count > 0
             && (_complaint = await broker.TryRedirectAsync(cancel)) is null;

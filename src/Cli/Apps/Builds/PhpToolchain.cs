@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Services.Apps;
+
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Projects with a composer.json or an index.php. They run on the nodes' PHP in /usr.</summary>
@@ -53,7 +55,7 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
             Variables = { ["COMPOSER_ALLOW_SUPERUSER"] = "1" },
         };
 
-    public override void Relocate(string builtAt, bool hasDatabase, Action<string> say)
+    public override void Relocate(string builtAt, bool hasDatabase, Action<string> say, FlagAdvice advice)
     {
         if (!source.Has(Manifest) || !source.Has(Credentials))
             return;

@@ -145,8 +145,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         }
         if (!project.Flags.SkipsBuild)
             await RunStepsAsync(matching, hasDatabase, cancel);
+        var builtAt = (project.Flags.SkipsBuild ? project.Source : folder.Copy).Root;
         foreach (var toolchain in toolchains)
-            toolchain.Relocate((project.Flags.SkipsBuild ? project.Source : folder.Copy).Root, hasDatabase, say);
+            toolchain.Relocate(builtAt, hasDatabase, say, project.Flags.Advice);
         EnvFiles.RemoveFrom(folder.Copy);
 
         var process = WithCommands(matching, hasDatabase);
@@ -166,7 +167,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         var toolchains = project.Recipe.ToolchainsIn(folder.Copy);
         var process = WithCommands(Matching(toolchains, project.Manifest.Process!), hasDatabase);
         foreach (var python in toolchains.OfType<PythonToolchain>())
-            python.Relocate(ProcessSpec.AppPath, hasDatabase, say);
+            python.Relocate(ProcessSpec.AppPath, hasDatabase, say, project.Flags.Advice);
         AddShims(process);
         EntryPrograms.Repair(folder.Copy.Walk(static _ => false), CommandsOf(process), say);
         var image = await BuildImageAsync(hasDatabase);

@@ -181,12 +181,12 @@ sealed partial record ProcessProject(
         string? build = null;
         var manifest = Resolve();
         if (flags.HasDatabase && !manifest.Process!.HasDatabase)
-            throw new Refusal(Refusal.Invalid, $"--database contradicts `database = off` in {file}; remove either");
+            throw Contradiction("--database", null, $"`database = off` in {file}; remove either");
         if (addOns.Find(one => manifest.Process!.Stack?.Find(one.Name) is null) is { } absent)
-            throw new Refusal(Refusal.Invalid, $"--with {absent.Name} contradicts `with` in {file}; add it there");
+            throw Contradiction("--with", absent.Name, $"`with` in {file}; add it there");
         var kept = ImageStack.VolumesOf(manifest.Process);
         if (volumes?.FirstOrDefault(path => !VolumeFolders.Covers(kept, path)) is { } unlisted)
-            throw new Refusal(Refusal.Invalid, $"--volume {unlisted} contradicts `volume` in {file}; add it there");
+            throw Contradiction("--volume", unlisted, $"`volume` in {file}; add it there");
         if (manifest.Process!.Web != Undecided || flags.Image is not null || recipe.IsSite)
             return new(source, flags, draft, manifest, build, IsDetected: false) { Recipe = recipe };
 
@@ -194,6 +194,9 @@ sealed partial record ProcessProject(
         draft = draft with { Process = draft.Process with { Web = web } };
         var isDetected = web is not null && recipe is { Kind: null, Node: null };
         return new(source, flags, draft, Resolve(), build, isDetected) { Recipe = recipe };
+
+        Refusal Contradiction(string flag, string? value, string other)
+            => new(Refusal.Invalid, $"{flags.Advice.Flag(flag, value)} contradicts {other}");
 
         AppManifest Resolve() => OutboundChoice.Apply(null, draft.Resolve(live: null, Parse, flags.IsOpenByDefault));
 

@@ -146,7 +146,7 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             await CollectStaticAsync(shell, cancel);
     }
 
-    public override void Relocate(string builtAt, bool hasDatabase, Action<string> say)
+    public override void Relocate(string builtAt, bool hasDatabase, Action<string> say, FlagAdvice advice)
     {
         if (new DirectoryInfo(source.PathOf(Venv)) is { Exists: true, LinkTarget: null } venv)
         {
@@ -159,7 +159,8 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
             return;
         if (!hasDatabase)
         {
-            say($"changes to {DjangoFile} are lost at each restart; to keep them, deploy with --database");
+            say($"changes to {DjangoFile} are lost at each restart; to keep them, deploy with "
+                + advice.Flag("--database"));
             return;
         }
         say($"{DjangoFile} becomes a link to the app's database"

@@ -71,7 +71,7 @@ abstract class Toolchain
 
     /// <summary>Adapts the copy to the sandbox. It also runs if the app has replaced or skipped the build.</summary>
     /// <param name="builtAt">The folder in which the dependencies were installed.</param>
-    public virtual void Relocate(string builtAt, bool hasDatabase, Action<string> say)
+    public virtual void Relocate(string builtAt, bool hasDatabase, Action<string> say, FlagAdvice advice)
     {
     }
 

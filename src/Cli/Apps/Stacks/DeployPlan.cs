@@ -55,7 +55,8 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
             ImageSource.Registry(var name)
                 => new(ImageName.TryParse(name)!.Repository.Split('/')[^1], ImageReference: name),
             ImageSource.Build when flags.SkipsBuild
-                => throw new CliException(ExitCode.Usage, "Usage", "--no-build contradicts deploying a Dockerfile"),
+                => throw new CliException(ExitCode.Usage, "Usage",
+                    $"{flags.Advice.Name(BuildFlags.NoBuild)} contradicts deploying a Dockerfile"),
             ImageSource.Build(var context)
                 => new(Path.GetFileName(Path.TrimEndingDirectorySeparator(context)), ImageReference: "Dockerfile"),
             _ => null,
@@ -136,12 +137,15 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         };
         if (compose.Files is [] && ComposeReader.FindIn(folder) is null)
         {
-            throw new CliException(ExitCode.Usage, "Usage",
-                $"--web, --profile, --env-file and --allow-path are for a Compose file, and {folder} has none");
+            throw new CliException(ExitCode.Usage, "Usage", flags.Advice.IsOnMember
+                ? $"{flags.Advice.Name(compose.Web is null ? "--profile" : "--web")} is for a Compose file, "
+                    + "and the app's folder has none"
+                : $"--web, --profile, --env-file and --allow-path are for a Compose file, and {folder} has none");
         }
         if (conflict is not null)
         {
-            throw new CliException(ExitCode.Usage, "Usage", $"{conflict} does not apply to a Compose file",
+            throw new CliException(ExitCode.Usage, "Usage",
+                $"{flags.Advice.Name(conflict)} does not apply to a Compose file",
                 "list images, services and volumes in that file");
         }
         var project = new ComposeReader(flags, compose, shell.Invoke).Read(folder);

@@ -33,22 +33,37 @@ sealed record FlagAdvice(DeployCaller Caller, string App)
             // Without the hyphens, it only allows another history.
             (DeployCaller.Push, BuildFlags.Force) => $"-o {name}",
             (DeployCaller.Push, _) => $"-o {option}",
-            (DeployCaller.Form, BuildFlags.Public) => "a tick in the field Public",
-            (DeployCaller.Form, BuildFlags.Private) => "no tick in the field Public",
-            (DeployCaller.Form, "--database") => "SQLite in the field Database",
-            (DeployCaller.Form, "--with") => In("Database"),
-            (DeployCaller.Form, "--web") => In("Web service"),
-            (DeployCaller.Form, BuildFlags.Outbound) => In("Outbound access"),
+            (DeployCaller.Form, BuildFlags.Public) => $"a tick in {Name(name)}",
+            (DeployCaller.Form, BuildFlags.Private) => $"no tick in {Name(name)}",
+            (DeployCaller.Form, "--database") => $"SQLite in {Name(name)}",
+            (DeployCaller.Form, _) when FieldOf(name) is not null => $"{value ?? "a value"} in {Name(name)}",
             (DeployCaller.Form, _) => $"{(value is null ? bare : $"{bare}={value}")} in the field Flags",
             (_, BuildFlags.Public or BuildFlags.Private or BuildFlags.Outbound) => Quil($"access {App} {typed}"),
             (_, BuildFlags.Force or "--pull") => Quil($"builds repeat {App} {typed}"),
             _ => Quil(BuildFlags.IsLasting(name) ? $"source {App} --flag {option}" : $"deploy --remote {typed}"),
         };
 
-        string In(string label) => value is null ? $"the field {label}" : $"{value} in the field {label}";
-
         static string Quil(string words) => '`' + $"quil app {words}" + '`';
     }
 
+    /// <summary>Names a flag that the caller has passed.</summary>
+    public string Name(string flag) => Caller switch
+    {
+        DeployCaller.Command => flag,
+        DeployCaller.Push => Flag(flag),
+        DeployCaller.Form when FieldOf(flag) is { } label => $"the field {label}",
+        _ => $"the flag {flag.TrimStart('-')}",
+    };
+
     public override string ToString() => $"{Caller}:{App}";
+
+    /// <summary>The label in the dashboard's forms; null if the flag has no field of its own.</summary>
+    static string? FieldOf(string flag) => flag switch
+    {
+        BuildFlags.Public or BuildFlags.Private => "Public",
+        "--database" or "--with" => "Database",
+        "--web" => "Web service",
+        BuildFlags.Outbound => "Outbound access",
+        _ => null,
+    };
 }
