@@ -235,10 +235,12 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
             => (live = SiteAccess.Apply(SiteAccess.Of(flag), live, site, records: true)).Http.IsPublic;
     }
 
-    [Fact]
-    public async Task An_official_image_keeps_the_commands_and_gets_the_variables()
+    [Theory]
+    [InlineData(Server, "web mail")]
+    [InlineData("package.json|{}", "mail")]
+    public async Task An_official_image_keeps_the_commands_and_gets_the_variables(string package, string types)
     {
-        var project = Plan([Server, "Procfile|release: node up.js\nmail: node mail.js", "app.conf|vars.A = 1"],
+        var project = Plan([package, "Procfile|release: node up.js\nmail: node mail.js", "app.conf|vars.A = 1"],
             new() { With = ["postgres"] }, hasRuntimes: false).Project;
         var config = new ImageConfig([], ["sh"], new Dictionary<string, string>(), "/app", null, "linux-x64");
         ImageSource.Build? asked = null;
@@ -255,8 +257,8 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
 
         Assert.Contains("ARG A\nARG API_URL\nRUN", asked!.Inline);
         var process = build.Resolve(live: null, AppConf.Parse).Process!;
-        Assert.True(process is { Web: "npm start", Release: "node up.js", Image: not null, WantsContainer: false });
-        Assert.Equal(("mail", "postgres"), (process.Workers.Single().Key, process.Stack!.Services.Single().Name));
+        Assert.True(process is { Release: "node up.js", Image: not null, WantsContainer: false });
+        Assert.Equal((types, "postgres"), (string.Join(' ', process.Types()), process.Stack!.Services[0].Name));
     }
 
     static string? Describe(DeployPlan plan) => plan.Image is ImageSource.Build ? "Dockerfile"

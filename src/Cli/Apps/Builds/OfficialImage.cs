@@ -48,8 +48,7 @@ static class OfficialImage
     {
         var others = toolchains.FindAll(static one => one is not NodeToolchain);
         var problem = toolchains is [] ? "it uses no runtime that has one"
-            : others is [var first, var second, ..] ? $"it needs both {first.Title} and {second.Title}"
-            : !project.Manifest.Process!.HasWeb ? "an app with an image needs a web process" : null;
+            : others is [var first, var second, ..] ? $"it needs both {first.Title} and {second.Title}" : null;
         return problem is null ? [.. others, .. toolchains.Except(others)] : throw new CliException(
             ExitCode.Usage, "Usage", $"the project cannot be built in an official image, because {problem}",
             $"install what it needs on each member, and use {project.Flags.Advice.Flag("--build", "installed")}");

@@ -174,7 +174,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         return process with
         {
             Defaults = DefaultsOf(toolchains, process, hasDatabase),
-            Image = image.Config with { HasOwners = null, User = null, Ports = null, Volumes = null, Health = null },
+            Image = new([], [], image.Config.Environment, ProcessSpec.AppPath, Port: null, image.Config.Platform),
             Archives = image.Archives,
         };
     }

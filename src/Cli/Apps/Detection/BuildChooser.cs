@@ -122,7 +122,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (recipe.Node is null && survey.Workspace is { } workspace && flags is { Context: null, SkipsBuild: false })
         {
             Remark("the package is installed alone, without its workspace's lock file; "
-                + $"{Advise("--context", _source.Relative(workspace.Root.Root))} installs it at the root");
+                + $"{Advise(BuildFlags.Context, _source.Relative(workspace.Root.Root))} installs it at the root");
         }
         return From(recipe, isNew: recipe.Node is not null);
     }
@@ -185,7 +185,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (toolchains is [] || flags.SkipsBuild)
             return Plan(recipe.IsSite ? "hidden files such as .git and .env are not served" : "using no runtime", null);
         var plan = Plan($"building with the installed {runtimes}", BuildMethod.Official);
-        if (!IsOnMember || !MayChoose || !project.Manifest.Process!.HasWeb)
+        if (!IsOnMember || !MayChoose)
             return plan;
         var other = flags with { Method = PrefersDockerfile ? BuildMethod.Dockerfile : BuildMethod.Official };
         return plan with
@@ -213,7 +213,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (flags.Context is { } context && _source.Folder(context) != recipe.RootOf(_source))
         {
             throw new CliException(ExitCode.Usage, "Usage", $"the context {context} is not the root of a workspace "
-                + "that lists this package, and no Dockerfile is built", $"return to {Advise("--context", ".")}");
+                + "that lists this package, and no Dockerfile is built",
+                $"return to {Advise(BuildFlags.Context, ".")}");
         }
         if (flags is { Method: BuildMethod.Official, SkipsBuild: true })
             throw new CliException(ExitCode.Usage, "Usage", "--no-build contradicts building in an official image");

@@ -35,8 +35,8 @@ static partial class NodeFrameworks
         + @"( +(-|\.|docs\b)[^&;]*)?\s*$")]
     private static partial Regex IgnoresPort();
 
-    [GeneratedRegex(@"\b(react-scripts start|vue-cli-service serve|docusaurus start|gatsby develop|(next|nuxt) dev"
-        + @"|webpack serve|webpack-dev-server|eleventy.* --serve|parcel|vite|astro (dev|preview)|ng serve)\b")]
+    [GeneratedRegex(@"\b(react-scripts start|vue-cli-service serve|docusaurus start|gatsby develop"
+        + @"|webpack serve|webpack-dev-server|eleventy.* --serve|parcel|vite|astro (dev|preview)|ng serve)( |$)")]
     private static partial Regex DevelopmentServer();
 
     [GeneratedRegex(@"^(npm run|pnpm run|yarn run|pnpm|yarn) (?<name>[\w:-]+)$")]

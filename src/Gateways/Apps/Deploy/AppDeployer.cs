@@ -98,6 +98,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Longevity, "http.services", cancel);
         if (manifest.OutboundFlag is not null)
             await services.RequireLevelAsync(ChainLevel.Integrity, OutboundChoice.Feature, cancel);
+        if (manifest.Process is { IsImageOfWorkers: true })
+            await services.RequireLevelAsync(ChainLevel.Integrity, AppProcess.ImageOfWorkers, cancel);
         if (user.Build is { } claim)
             (await services.AskAsync(BuildCalls.Review(claim, manifest), cancel)).Open();
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));

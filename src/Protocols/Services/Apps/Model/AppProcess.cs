@@ -11,6 +11,9 @@ sealed record AppProcess
     /// </summary>
     public const string StackType = "stack";
 
+    /// <summary>Names <see cref="IsImageOfWorkers"/> in messages.</summary>
+    public const string ImageOfWorkers = "an image without a web process";
+
     public const int DefaultPort = 8080;
 
     /// <summary>The default and the highest <c>limits.memory</c> of an instance.</summary>
@@ -83,7 +86,10 @@ sealed record AppProcess
 
     public bool IsCompose => !HasOwnCode && !Stack!.Services.Any(service => service.IsApp);
 
-    public bool HasWeb => Web is not null || Image is not null || Stack?.Web is not null;
+    public bool HasWeb => Web is not null || (Image is not null && !IsImageOfWorkers) || Stack?.Web is not null;
+
+    /// <summary>Whether its image has no command, and only provides the runtime of its workers.</summary>
+    public bool IsImageOfWorkers => this is { Web: null, Image: { Entrypoint: [], Cmd: [] }, Workers.Count: > 0 };
 
     public bool HasVolumes => Volumes is [_, ..] || Stack is not null;
 

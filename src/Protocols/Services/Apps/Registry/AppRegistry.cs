@@ -110,6 +110,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             tx.RequireLevel(ChainLevel.Longevity, "http.services");
         if (manifest.OutboundFlag is not null)
             tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
+        if (manifest.Process is { IsImageOfWorkers: true })
+            tx.RequireLevel(ChainLevel.Integrity, AppProcess.ImageOfWorkers);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
