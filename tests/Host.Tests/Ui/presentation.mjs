@@ -48,7 +48,7 @@ async function checkLoadingAndFailure(page) {
 }
 
 async function checkEmpty(page) {
-  const lists = /\/api\/v1\/(mesh|chat|shards|apps|drafts|jobs|earnings\/.*)$/;
+  const lists = /\/api\/v1\/(mesh|chat|shards|apps|builds|drafts|jobs|earnings\/.*)$/;
   await page.route(lists, route => route.fulfill({ json: { items: [], names: [] } }));
   await patch(page, "earnings", { nowUnits: "0" });
   await page.evaluate(() => {
