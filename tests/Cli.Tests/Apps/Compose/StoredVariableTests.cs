@@ -68,12 +68,14 @@ public sealed class StoredVariableTests : ComposeTest
     [Fact]
     public void A_dockerfile_gets_the_variables_that_it_declares()
     {
-        const string Text = "ARG A=1\r\nFROM x\narg B=\"D E\" \\\n  C\n# ARG D\nRUN echo ARG E\n";
+        const string Text = "ARG A=1\r\nFROM x\narg B=\"D E\" \\\n  C\n# ARG D\n"
+            + "RUN --mount=type=secret,id=e --mount=type=secret,id=F <<END\nARG E\nEND\n";
         var own = new ImageSource.Build("/") { Args = new Dictionary<string, string> { ["A"] = "own", ["Z"] = "own" } };
 
         var build = DockerfileVariables.AddTo(own, Text, "ABCDE".ToDictionary(name => $"{name}", _ => "stored"));
 
         Assert.Equal(["A=stored", "B=stored", "C=stored", "Z=own"], build.Args.Select(one => $"{one.Key}={one.Value}"));
+        Assert.Equal(KeyValuePair.Create("e", "stored"), Assert.Single(build.Secrets));
     }
 
     [Theory]
