@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Routing.Template;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;
