@@ -70,7 +70,9 @@ static class SecretCommand
         {
             var listed = (await VariablesVerb.TryListAsync(admin, app, parsed, cancel))?.Items
                 .Where(static one => one is { ForApp: true, IsRemoved: null }).Select(static one => one.Name).ToList();
-            return listed is [_, ..] ? listed : throw absent;
+            if (listed is null or [])
+                throw;
+            return listed;
         }
     }
 

@@ -22,6 +22,9 @@ static class SourceVerbs
             {
                 Dictionary<string, string?> variables = ReadVariables(context, parsed.GetValue(files)!)!, logins = [];
                 Array.ForEach(parsed.GetValue(unset)!, name => variables[name] = null);
+                if (variables.FirstOrDefault(one => one.Value is not null && !ManifestRules.IsIdentifier(one.Key)).Key
+                    is { } odd)
+                    throw new CliException(ExitCode.Usage, "Invalid", $"{odd} must be {ManifestRules.Identifier}");
                 var list = variables.Count == 0 ? null : await VariablesVerb.TryListAsync(admin, app, parsed, cancel);
                 if (parsed.GetValue(login) is { } registry)
                     logins[registry] = await ReadSecretAsync(context, "USER:PASSWORD: ", cancel);
@@ -39,6 +42,8 @@ static class SourceVerbs
                 if (list is not null)
                     await ListAsync(context, parsed, admin, app, ChangeOf(variables, list), cancel);
                 await ApplyAsync(context, parsed, admin, app, change, cancel);
+                foreach (var name in parsed.GetValue(unset)!.Where(name => IsOnlySecret(list, name)))
+                    context.Say(parsed, $"{name} stays, since it is a secret; `quil app secret rm` removes it");
                 if (list is null && variables.Values.Any(static value => value is not null))
                     context.Say(parsed, "only builds get these variables, until `quil upgrade finish` has been run");
             }, [app, .. all]);
@@ -97,15 +102,35 @@ static class SourceVerbs
     public static Dictionary<string, string> ReadVariables(CliContext context, IEnumerable<string> files)
     {
         var (values, report) = (new Dictionary<string, string>(), new Diagnostics());
+        var fromShell = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var file in files)
         {
             var text = File.ReadAllText(NamedFile.Require(file, "name a file with lines such as NAME=value"));
             new EnvFile(new(report), report)
-                .Read(text.ReplaceLineEndings("\n"), new(file, "."), context.Environment.Invoke, values);
+                .Read(text.ReplaceLineEndings("\n"), new(file, "."), FromShell, values);
         }
+        foreach (var (name, _) in values.Where(static one => Field.IsGarbled(one.Value)))
+            report.Refuse(new(string.Join(", ", files), "."), $"the value of {name} is not UTF-8; save it as UTF-8");
         report.ThrowIfRefused();
+        // The text after the $ may be a part of a password, so it is not repeated.
+        foreach (var line in report.UnsetLines)
+            context.Complain($"warning: {line}: an unset $NAME is left out; single quotes keep a literal $");
+        if (fromShell.Count > 0)
+            context.Complain($"note: {string.Join(", ", files)} takes {string.Join(", ", fromShell)} from your shell");
         return values;
+
+        string? FromShell(string name)
+        {
+            var value = context.Environment(name);
+            if (value is not null)
+                fromShell.Add(name);
+            return value;
+        }
     }
+
+    static bool IsOnlySecret(VariablesView? list, string name) => list is not null && list.Items.Any(one
+        => one.Name == name && one is { IsRemoved: null, Kind: VariableSurvey.Separate or VariableSurvey.AppOnly }
+            or { IsRemoved: null, Kind: VariableSurvey.Listed, ForBuilds: false });
 
     /// <summary>Removing a variable of builds leaves a secret of the same name.</summary>
     static VariableChange ChangeOf(Dictionary<string, string?> variables, VariablesView list) => new()

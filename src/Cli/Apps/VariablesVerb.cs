@@ -27,6 +27,8 @@ static class VariablesVerb
                 print.List(list.Items, VariableViewJson.Default.VariableView,
                     new Column<VariableView>("VARIABLE", static one => one.Name),
                     new Column<VariableView>("REACHES", ReachOf), new Column<VariableView>("STATE", StateOf));
+                if (list.Items is [])
+                    context.Say(parsed, $"no variable is stored under the name {parsed.GetValue(app)}");
                 if (list.Items.Any(static one => one.NeedsBuild || one.IsPending))
                 {
                     context.Say(parsed, list.Build is { } build

@@ -17,6 +17,9 @@ sealed class AppChangeReplies(AdminContext context)
             var isBranch = update.App.Name != AppRequests.Name(http);
             if (written.Count > 0 && !isBranch && (update.Rollout is not null || update.App.IsDisabled))
                 update = update with { Notes = [.. update.Notes, .. DiscardedFiles.Notes(written)] };
+            // No member has anything to apply before an app's first deploy.
+            if (update.App.Serial == 0)
+                return ViewOf(update, null, new([], []));
             if (update.Rollout is not { } rollout)
                 return await WhenServedAsync(apps, update, http.RequestAborted);
             if (http.Flag(AppRoutes.Detach))

@@ -68,7 +68,8 @@ public sealed class ProcessDeployerTests
     static async Task DeployAsync(DeployRig rig, ProcessBuild build, byte[]? upload)
     {
         var parts = new Queue<UploadPart>(upload is null ? [] : [new(Archive.Sha256, new MemoryStream(upload))]);
-        await rig.Processes.DeployAsync(IAppObjects.Root, await rig.Processes.ResolveAsync(build, default),
+        var manifest = await rig.Processes.ResolveAsync(build, _ => Task.FromResult(true), default);
+        await rig.Processes.DeployAsync(IAppObjects.Root, manifest,
             () => Task.FromResult(parts.TryDequeue(out var part) ? part : null), default);
     }
 }

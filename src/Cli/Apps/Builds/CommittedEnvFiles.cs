@@ -9,24 +9,32 @@ sealed class CommittedEnvFiles(ProcessProject project)
     public const string Usual = ".env";
     const string Production = ".env.production";
 
-    /// <summary>These follow <see cref="IgnoreRules.Private"/>.</summary>
-    public static readonly string[] Patterns = [$"!{Usual}", $"!{Usual}.*", $"{Usual}*/"];
-
     /// <summary>The rules for a developer's folder.</summary>
-    readonly IgnoreRules _strict = ProcessProject.IgnoredIn(project.Root, project.Flags with { IsCommit = false });
+    IgnoreRules Strict => field ??= ProcessProject.IgnoredIn(project.Root, project.Flags);
 
     /// <summary>The path of the app's own .env within the project.</summary>
     string UsualPath => project.Recipe.PathOf(project.Source) is not "." and var path ? $"{path}/{Usual}" : Usual;
 
     bool IsMembersOwn => project.Source.Read(Usual).StartsWith(BuildCommand.OwnEnvHeader, StringComparison.Ordinal);
 
+    /// <summary>These follow <see cref="IgnoreRules.Private"/>. A project with a command of its own has always been
+    /// built without its .env, whose settings may be a developer's, so it gains only the file for production.</summary>
+    public string[] Patterns => !project.Flags.IsCommit ? []
+        : ReadsAll ? [$"!{Usual}", $"!{Usual}.*", $"{Usual}*/"] : [$"!{Production}", $"{Production}/"];
+
+    public bool ReadsAll => project is { Flags.IsCommit: true, Recipe: not { Kind: null, Node: null } };
+
+    /// <summary>Whether the app's own folder has a committed .env.production that the build reads.</summary>
+    public bool ReadsProduction => project.Flags.IsCommit && project.Source.Has(Production)
+        && !project.Ignored().Omits(UsualPath + Production[Usual.Length..], isFolder: false);
+
     /// <summary>Whether the project has a .env that its app will lack.</summary>
-    public bool LeavesOutUsual => project.Source.Has(Usual) && !IsMembersOwn && _strict.Omits(UsualPath, false);
+    public bool LeavesOutUsual => project.Source.Has(Usual) && !IsMembersOwn && Strict.Omits(UsualPath, false);
 
     /// <summary>The .env that a member adds has only names, which a step must not take for settings.</summary>
     public void RemoveMembersOwn(SourceFolder copy)
     {
-        if (IsMembersOwn && _strict.Omits(UsualPath, isFolder: false))
+        if (IsMembersOwn && Strict.Omits(UsualPath, isFolder: false))
             File.Delete(copy.PathOf(UsualPath));
     }
 
@@ -34,9 +42,9 @@ sealed class CommittedEnvFiles(ProcessProject project)
     /// <c>.env.production</c> stays, unless PHP's server would hand it out.</summary>
     public List<string> OnlyForBuild() => !project.Flags.IsCommit ? [] :
     [
-        .. from entry in project.Root.Walk(one => one.IsFolder && _strict.Omits(one.Path, isFolder: true))
+        .. from entry in project.Root.Walk(one => one.IsFolder && Strict.Omits(one.Path, isFolder: true))
            where !entry.IsFolder && entry.Info.Name.StartsWith(Usual, StringComparison.Ordinal)
-           where _strict.Omits(entry.Path, isFolder: false)
+           where Strict.Omits(entry.Path, isFolder: false)
            where entry.Info.Name != Production || project.Source.Has("index.php")
            select entry.Path,
     ];

@@ -85,7 +85,7 @@ sealed class NodeBuild(PackageJson package, NodeWorkspace? workspace = null)
         foreach (var sibling in siblings.Where(static one => one.Script("build") is not null))
             yield return Within(sibling, $"{Manager} run build");
         // A server's other scripts with those names generate code or documentation.
-        if (ScriptOf(package) is { } script && (Kind is { Web: null } || Scripts[..2].Contains(script)))
+        if (ScriptOf(package) is { } script && (Kind is { Web: null } || Scripts.Take(2).Contains(script)))
             yield return Within(package, $"{Manager} run {script}");
     }
 

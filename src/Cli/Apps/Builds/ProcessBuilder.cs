@@ -214,7 +214,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     {
         if (EnvFiles.LeavesOutUsual)
         {
-            say($".env is {(project.Flags.IsCommit ? "read by the build, but " : "")}not deployed; "
+            say($".env is {(EnvFiles.ReadsAll ? "read by the build, but " : "")}not deployed; "
                 + $"set its values with `quil app secret set {project.Draft.Name} NAME`");
         }
         Copy(cancel);
@@ -224,6 +224,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     {
         folder.CopyFrom(project.Root, project.Ignored(), say, cancel);
         EnvFiles.RemoveMembersOwn(folder.Copy);
+        if (EnvFiles.ReadsProduction)
+            say($"using the committed .env.production; to leave it out, list it in {IgnoreRules.FileName}");
     }
 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)

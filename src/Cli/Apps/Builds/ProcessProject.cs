@@ -146,16 +146,17 @@ sealed partial record ProcessProject(
     }
 
     /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
-    public IgnoreRules Ignored() => IgnoredIn(Root, Flags);
+    public IgnoreRules Ignored() => IgnoredIn(Root, Flags, new CommittedEnvFiles(this).Patterns);
 
     /// <summary>Makes a command run in the app's folder, if that is a package of a workspace.</summary>
     public string InOwnFolder(string command) => Recipe.PathOf(Source) is not "." and var path
         ? $"cd {ShellWord.Quote(path)} || exit; PATH=$PWD/node_modules/.bin:$PATH; {command}" : command;
 
-    public static IgnoreRules IgnoredIn(SourceFolder source, DeployFlags flags) => new(
+    /// <param name="exceptions">Patterns for the private files that are kept.</param>
+    public static IgnoreRules IgnoredIn(SourceFolder source, DeployFlags flags, params string[] exceptions) => new(
     [
         .. IgnoreRules.Private,
-        .. flags.IsCommit ? CommittedEnvFiles.Patterns : [],
+        .. exceptions,
         .. flags.SkipsBuild ? [] : Toolchain.All(source).SelectMany(static toolchain => toolchain.Leftovers),
         .. source.Read(IgnoreRules.FileName).Split('\r', '\n'),
     ]);

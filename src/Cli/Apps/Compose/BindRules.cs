@@ -1,4 +1,3 @@
-using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;

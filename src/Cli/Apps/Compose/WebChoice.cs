@@ -44,6 +44,12 @@ static class WebChoice
         var found = Candidates(named, port => port.IsPublished || parts is not null);
         if (found is not [_] && Declared(named, field) is [_, ..] declared)
             found = declared;
+        if (found.Count > 1 && FrontOf(found, named) is { } front)
+        {
+            field.Warn($"the URL leads to {front}, which depends on the other services with a published port; "
+                + $"confirm it with {field.Advice.Flag("--web", $"{front}")}");
+            return front;
+        }
         if (found is [var only])
         {
             // Beside a site that a proxy serves, a port on loopback is often a tool for administrators.
@@ -61,6 +67,11 @@ static class WebChoice
             + $"or {field.Advice.Flag("--web", "none")}");
         return null;
     }
+
+    /// <summary>The port 80 of a service that depends on all the other candidates, as their proxy does.</summary>
+    static ServicePort? FrontOf(List<ServicePort> found, List<PlannedService> services) => found.Find(port
+        => port.Port == 80 && found.Except([port]).All(other => services.Single(one => one.Name == port.Service)
+            .Settings.DependsOn.Any(needed => needed.Service == other.Service)));
 
     /// <summary>A template marks its web service with a variable such as <c>SERVICE_FQDN_WEB_8080</c>. Other services
     /// may list that variable only to learn the address.</summary>

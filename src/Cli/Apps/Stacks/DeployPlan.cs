@@ -84,8 +84,10 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         if (Compose is null)
         {
             var file = Path.GetFileName(ComposeReader.FindIn(Project.Source.Root));
+            var remedy = Project.Flags.Advice.IsOnMember ? $"use {Project.Flags.Advice.Flag(BuildFlags.File, file)}"
+                : "name it";
             return file is not null && Project.Flags.Image is null
-                ? [$"{file} is not used, because the folder has an app of its own; to deploy the file, name it"] : [];
+                ? [$"{file} is not used, because the folder has an app of its own; to deploy the file, {remedy}"] : [];
         }
         var named = Compose.Services.SelectMany(static service => service.Settings.Environment.Keys);
         var notes = Compose.Report.Notes();

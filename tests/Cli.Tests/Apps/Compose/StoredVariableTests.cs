@@ -79,18 +79,20 @@ public sealed class StoredVariableTests : ComposeTest
     }
 
     [Theory]
-    [InlineData(true, "one two three", ".env.production .env.written")]
-    [InlineData(false, "", ".env.written")]
+    [InlineData(true, true, "one two three", ".env.production .env.written")]
+    [InlineData(true, false, "two ", ".env.production .env.written")]
+    [InlineData(false, true, "", ".env.written")]
     public async Task The_build_reads_committed_env_files_and_the_app_gets_only_that_for_production(
-        bool isCommit, string read, string kept)
+        bool isCommit, bool isRecognized, string read, string kept)
     {
         Write("shop/Procfile|web: serve", "shop/.env|one ", "shop/.env.production|two ", "shop/sub/.env.local|three",
             "shop/app.conf|build = \"cat .env .env.production sub/.env.local >.env.written || true\"");
         Flags = new();
         using var folder = new BuildFolder($"env-{isCommit}");
+        var project = Plan(flags: OnMember with { IsCommit = isCommit }).Project;
+        project = isRecognized ? project with { Recipe = new() { Kind = new("a server") { Web = "serve" } } } : project;
 
-        await new ProcessBuilder(Plan(flags: OnMember with { IsCommit = isCommit }).Project, folder, _ => { })
-            .BuildAsync(hasDatabase: false, CancellationToken.None);
+        await new ProcessBuilder(project, folder, _ => { }).BuildAsync(hasDatabase: false, CancellationToken.None);
 
         Assert.Equal(read, folder.Copy.Read(".env.written"));
         Assert.Equal(kept, string.Join(' ', Directory.GetFiles(folder.Copy.Root, ".env*", SearchOption.AllDirectories)

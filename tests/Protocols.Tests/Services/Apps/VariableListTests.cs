@@ -154,6 +154,8 @@ public sealed class VariableListTests : BuildTest
 
         Assert.Equal(("token", "admin"), (Live().Secrets["KEY"], Claim()!.Variables.Withheld["KEY"]));
         Assert.Equal(VariableSurvey.Separate, View.Items[0].Kind);
+        World.Ask(AppCalls.SetSecret("shop", "KEY", null)).Open();
+        Assert.False(View.Items[0].ForApp);
     }
 
     [Fact]

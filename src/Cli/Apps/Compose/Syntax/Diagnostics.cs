@@ -16,6 +16,9 @@ sealed class Diagnostics
     /// <summary>The app's name if a member builds it, where no shell can set a variable; otherwise null.</summary>
     public string? BuiltApp => Advice.IsOnMember ? Advice.App : null;
 
+    /// <summary>The lines that refer to a variable without a value.</summary>
+    public IEnumerable<SourceLine> UnsetLines => _unset.Keys;
+
     public bool HasRefusals => _refusals.Count > 0;
 
     public void Refuse(SourceLine at, string reason)

@@ -11,8 +11,8 @@ sealed partial record Dockerfile(char Escape, IReadOnlyList<Instruction> Instruc
     {
         var lines = text.TrimStart('\uFEFF').Replace("\r\n", "\n").Split('\n');
         var escape = lines.Select(static line => Directive().Match(line)).TakeWhile(static one => one.Success)
-            .Any(static one => one.Groups[1].Value.ToLowerInvariant() == "escape" && one.Groups[2].Value == "`")
-            ? '`' : '\\';
+            .Any(static one => one.Groups[1].Value.Equals("escape", StringComparison.OrdinalIgnoreCase)
+                && one.Groups[2].Value == "`") ? '`' : '\\';
         var instructions = new List<Instruction>();
         for (var next = 0; next < lines.Length;)
         {

@@ -22,6 +22,10 @@ sealed class BuildCommand(BuildJob job, string? url)
     public const string OwnEnvHeader = "# The names of the app's variables, whose values are in the environment.\n";
 
     const string Prelude = $"""
+        if [ ! -d "$0" ]; then
+          echo "the source has no folder $0; correct it with quil app source --path, or in the app's settings"
+          exit 1
+        fi
         for name in .env compose.yaml; do
           [ ! -e {Additions}/$name ] || [ -e "$0/$name" ] || cat {Additions}/$name >"$0/$name"
         done

@@ -16,7 +16,8 @@ static class AddOns
         Server("postgres", "17", 5432, "/var/lib/postgresql/data", "pg_isready -q -h 127.0.0.1 -U app") with
         {
             Environment = Variables(("POSTGRES_USER", "app"), ("POSTGRES_DB", "app"), ("POSTGRES_PASSWORD", Password)),
-            Exports = Variables((DatabaseVariable, $"postgresql://app:{Password}@postgres:5432/app")),
+            Exports = Variables((DatabaseVariable, $"postgresql://app:{Password}@postgres:5432/app"),
+                ("PGHOST", "postgres"), ("PGUSER", "app"), ("PGPASSWORD", Password), ("PGDATABASE", "app")),
             SharedMemoryBytes = 256 << 20,
         },
         Server("mysql", "8.4", 3306, "/var/lib/mysql", "mysqladmin ping --silent -h 127.0.0.1") with
@@ -77,6 +78,7 @@ static class AddOns
     public static IEnumerable<string> Overridden(AppManifest manifest, IEnumerable<string> secrets) =>
         from service in In(manifest.Process)
         from name in service.Exports.Keys.Intersect(manifest.Vars.Keys.Concat(secrets))
+        where name.EndsWith("_URL", StringComparison.Ordinal)
         select $"the app's own var or secret {name} hides the URL of {service.Name}; remove it to use that service";
 
     static StackService Server(string name, string version, int port, string data, string check)

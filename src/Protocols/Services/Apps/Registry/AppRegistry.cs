@@ -170,6 +170,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Retired = 0,
             Lease = null,
             VariablesRead = live.VariablesRead ?? live.ManifestId,
+            Origin = live.Origin is { } origin ? origin with { Caller = tx.User } : null,
             CopyOf = live.CopyOf ?? live.Number,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);

@@ -82,7 +82,9 @@ sealed class VariableEditor(TableTransaction tx, string name)
     {
         if (AppSource.Find(tx, name) is null)
             AppRows.Require(tx, name);
-        return new(AppSecrets.NoSuchSecret, $"the app '{name}' has no secret {variable}");
+        return new(AppSecrets.NoSuchSecret, $"the app '{name}' has no secret {variable}"
+            + (BuildOnly.ContainsKey(variable)
+                ? $"; `quil app source {name} --unset {variable}` removes the value that its builds get" : ""));
     }
 
     /// <summary>Whatever part of the list is pending, the next deploy must be able to take it.</summary>

@@ -55,6 +55,10 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             yield return $"the live version was built before the change of {stale}, which needs a build; {remedy}";
         if (Names(one => one.Value.Value is not null && _source.Variables.ContainsKey(one.Key)) is [_, ..] split)
             yield return $"build steps keep their own value of {split}; set it with --build or --no-build to end that";
+        if (Names(one => one.Value.Value is null && _source.Variables.ContainsKey(one.Key)) is [_, ..] kept)
+            yield return $"builds keep their own value of {kept}; `quil app source {name} --unset NAME` removes that";
+        if (Names(one => one.Value.Value is not null && IsPlatformsOwn(one.Key)) is [_, ..] own)
+            yield return $"the app does not get this {own}, because the platform chooses its port";
 
         string Names(Func<KeyValuePair<string, ListedVariable>, bool> matches)
             => string.Join(", ", changes.Where(matches).Select(static one => one.Key).Order(StringComparer.Ordinal));
@@ -83,6 +87,7 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
         var kind = (isListed, earlier, isLeaving ? null : secret) switch
         {
             (true, null, var running) when entry!.IsPending || running == entry.Value => Listed,
+            (true, _, null) when !entry!.IsPending => BuildOnly,
             (false, null, null) => Listed,
             (false, not null, null) => BuildOnly,
             (false, null, not null) => AppOnly,
@@ -93,9 +98,12 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             IsPending = entry?.IsPending == true,
             NeedsBuild = entry is not null && NeedsBuild(variable, entry),
             IsRemoved = kind == Listed && !isListed ? true : null,
-            OverriddenBy = isListed ? null : OverrideOf(variable, earlier, secret),
+            OverriddenBy = IsPlatformsOwn(variable) ? "the platform" : isListed ? null
+                : OverrideOf(variable, earlier, secret),
         };
     }
+
+    bool IsPlatformsOwn(string variable) => variable == "PORT" && Live?.Process is { IsCompose: false };
 
     bool NeedsBuild(string variable, ListedVariable entry)
     {
@@ -113,12 +121,14 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
         if (secret is not null)
         {
             return forBuilds is null && Compose?.Choices?.Referenced?.Contains(variable) == true
-                ? "the project's files, wherever the Compose file refers to it" : null;
+                ? "the Compose file, whose references do not get it" : null;
         }
         if (forBuilds is null)
             return null;
         if (Live?.Vars.GetValueOrDefault(variable, forBuilds) is { } own && own != forBuilds)
             return "app.conf";
+        if (Live?.Process?.ImageReference == "Dockerfile")
+            return "the Dockerfile, whose ARGs do not get it";
         var services = (Compose?.Services ?? [])
             .Where(one => one.Environment.GetValueOrDefault(variable, forBuilds) != forBuilds)
             .Select(static one => one.Name).ToList();
@@ -165,7 +175,7 @@ sealed record VariableView(string Name, string Kind, bool ForApp, bool ForBuilds
     /// </summary>
     public bool NeedsBuild { get; init; }
 
-    /// <summary>Where the live version has another value. This never applies to a listed variable.</summary>
+    /// <summary>Where the live version has another value.</summary>
     public string? OverriddenBy { get; init; }
 
     /// <summary>True if it was removed, but the live version still has it.</summary>
