@@ -194,6 +194,17 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     }
 
     [Fact]
+    public void Of_several_published_ports_the_url_leads_to_that_of_their_proxy()
+    {
+        const string File = "compose.yaml|services:\n  a: { image: a, ports: [5000] }\n"
+            + "  proxy: { image: nginx, ports: [80], depends_on: [a] }\n";
+
+        Assert.Equal("proxy:80", $"{Plan([File]).Compose!.Web}");
+        Assert.Contains("several ports",
+            Assert.Throws<CliException>(() => Plan([File + "  b: { image: b, ports: [81] }"])).Message);
+    }
+
+    [Fact]
     public async Task A_folder_of_pages_is_served_without_its_private_files()
     {
         var site = await BuildSiteAsync(Plan(["index.html", ".env", "img/a.png", "img/.env", "tls.key", "prod.env"]));

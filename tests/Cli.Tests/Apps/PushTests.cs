@@ -93,6 +93,31 @@ public sealed class PushTests(RunningNetwork network)
         }
     }
 
+    [ProcessFact("git", "node", "curl")]
+    public async Task Variables_precede_the_first_push_and_no_step_finds_a_secret()
+    {
+        await using var app = new TestApp(network, "listed").WriteServer(Server, "build = sh build.sh");
+        app.Write("vars", "GREETING='a$b'\nCUT=pa$word\n").Write("build.sh", """
+            set -ex
+            test "$GREETING" = 'a$b' -a "$QUIL_BRANCH" = main
+            if grep -rqs 'withheld-valu[e]' /proc/[0-9]*/environ /run/quil .; then exit 1; fi
+            curl -s -X POST 127.0.0.1:8599/api/v1/build/variables | grep 'only once'
+            """);
+        var token = await TokenAsync("push-listed", "all");
+        var stored = await network.RunAsync("", "app", "source", app.Name, "--env-file", $"{app.Folder}/vars");
+        Assert.Contains("vars:2: an unset $NAME is left out", stored.Error);
+        Assert.Contains("both builds and the app get GREETING, CUT", stored.Output + stored.Error);
+        await app.SetSecretAsync("KEY", "withheld-value");
+
+        await PushAsync(app, token, "main", isAccepted: true);
+
+        Assert.EndsWith(" withheld-value undefined", await app.GetAsync());
+        await app.WaitForLogAsync("greeting a$b");
+        await network.MustAsync("app", "source", app.Name, "--unset", "CUT", "--path", "absent");
+        Assert.Matches("CUT +nothing +needs a build", await network.MustAsync("app", "variables", app.Name));
+        Assert.Contains("the source has no folder ./absent", await PushAsync(app, token, "main"));
+    }
+
     [ProcessFact("git")]
     public async Task A_site_has_a_plan_too()
     {

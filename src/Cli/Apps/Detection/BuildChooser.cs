@@ -101,13 +101,15 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         var name = flags.Name ?? ProcessProject.NameIn(path)
             ?? (file == Dockerfile ? null : ProcessProject.NameFrom(Path.GetFileName(_source.Root)));
         var image = file == Dockerfile ? _source.Root : _source.PathOf(file);
+        if (cause != "" && Path.GetFileName(ComposeReader.FindIn(_source.Root)) is { } compose)
+            Remark($"{compose} is not used for the folder's own app; {Advise(BuildFlags.File, compose)} deploys it");
         return DeployPlan.LoadImage(path, flags with { Image = image, Name = name }) is not { } plan ? null : plan with
         {
             Remarks =
             [
                 $"detected {file}{cause}; to build without it, use {Advise(BuildMethod.Official)}, "
                     + $"{Advise(BuildMethod.Installed)} or {Advise(BuildMethod.Site)}",
-                .. plan.Remarks,
+                .. plan.Remarks, .. _remarks,
             ],
         };
     }

@@ -97,7 +97,7 @@ public sealed class DeployTokenFieldTests
     [
         (nameof(AppManifest), "Main Code Vars HasReceipts WarmUp CreatedAt Runtime"),
         (nameof(AppFile), "Path Sha256 Size"),
-        (nameof(AppSite), "Folder Index Fallback"),
+        (nameof(AppSite), "Folder Index Fallback PublicFlag"),
         (nameof(AppHttp), "Routes"),
         (nameof(AppBinding), "Name"),
         (nameof(AppTrigger), "BatchSize Id Qualifier IsDisabled ReportsItemFailures Path Command Service Timeout"),

@@ -194,6 +194,15 @@ public sealed class VariableListTests : BuildTest
     }
 
     [Fact]
+    public void Clients_that_read_only_the_variables_of_libpq_find_an_added_database()
+    {
+        var exports = AddOns.Named("postgres").Exports;
+
+        Assert.Equal(exports["DATABASE_URL"], $"postgresql://{exports["PGUSER"]}:{exports["PGPASSWORD"]}"
+            + $"@{exports["PGHOST"]}:5432/{exports["PGDATABASE"]}");
+    }
+
+    [Fact]
     public void The_list_is_bounded_and_waits_for_its_level()
     {
         Set("A", new('a', 40 << 10));
