@@ -63,7 +63,8 @@ public sealed class PushTests(RunningNetwork network)
     [ProcessFact("git", "node")]
     public async Task Git_habits_work()
     {
-        await using var app = new TestApp(network, "habits").WriteServer(Server, "process.release = echo migrated");
+        await using var app = new TestApp(network, "habits").Write("server.mjs", Server)
+            .Write("Procfile", "web: node server.mjs\nrelease: echo migrated\n");
         var (token, port) = (await TokenAsync("push-habits", "all"), network.Layout.Nodes[0].AppsPort);
         await GitAsync(app, "init", "-b", "main");
         await GitAsync(app, "remote", "add", "quil", $"http://me:{token}@127.0.0.1:{port}/.quil/git/{app.Name}");
