@@ -126,7 +126,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         var notes = AppCopies.NotesOn(tx, app);
         if (build is null)
-            notes = [.. notes, .. VariableSurvey.NotesOnLocalDeploy(VariableList.Of(tx, app.Name), manifest)];
+            notes = [.. notes, .. VariableList.Of(tx, app.Name).NotesOnLocalDeploy(manifest)];
         if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
             (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
         if (notes is [] && !options.IsBranch)

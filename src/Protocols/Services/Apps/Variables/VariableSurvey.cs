@@ -64,18 +64,6 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             => string.Join(", ", changes.Where(matches).Select(static one => one.Key).Order(StringComparer.Ordinal));
     }
 
-    /// <summary>Values leave the members only within their app, so a deploy from another computer lacks them.</summary>
-    public static IEnumerable<string> NotesOnLocalDeploy(VariableList list, AppManifest next)
-    {
-        var read = next.Process is { IsCompose: true, Stack.Choices.Referenced: { } referenced } ? referenced : [];
-        var missed = list.Present().Where(one => read.Contains(one.Key) || (one.Value.IsForBuilds && read is []));
-        if (string.Join(", ", missed.Select(static one => one.Key).Order(StringComparer.Ordinal)) is [_, ..] names)
-        {
-            yield return $"the app's environment has the stored {names}, but the build and the references on your "
-                + "computer used your shell and files; --remote builds with the stored values";
-        }
-    }
-
     [GeneratedRegex(@"\bSERVICE_(PASSWORD|USER|BASE64)_\w+", RegexOptions.ECMAScript)]
     private static partial Regex GeneratedName();
 

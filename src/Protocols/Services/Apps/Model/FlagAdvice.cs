@@ -40,7 +40,8 @@ sealed record FlagAdvice(DeployCaller Caller, string App)
             (DeployCaller.Form, _) => $"{(value is null ? bare : $"{bare}={value}")} in the field Flags",
             (_, BuildFlags.Public or BuildFlags.Private or BuildFlags.Outbound) => Quil($"access {App} {typed}"),
             (_, BuildFlags.Force or "--pull") => Quil($"builds repeat {App} {typed}"),
-            _ => Quil(BuildFlags.IsLasting(name) ? $"source {App} --flag {option}" : $"deploy --remote {typed}"),
+            (_, BuildFlags.DryRun or BuildFlags.Reset) => Quil($"deploy --remote {typed}"),
+            _ => Quil($"source {App} --flag {option}"),
         };
 
         static string Quil(string words) => '`' + $"quil app {words}" + '`';

@@ -72,6 +72,18 @@ sealed record VariableList
         return changed;
     }
 
+    /// <summary>Values leave the members only within their app, so a deploy from another computer lacks them.</summary>
+    public IEnumerable<string> NotesOnLocalDeploy(AppManifest next)
+    {
+        var read = next.Process is { IsCompose: true, Stack.Choices.Referenced: { } referenced } ? referenced : [];
+        var missed = Present().Where(one => read.Contains(one.Key) || (one.Value.IsForBuilds && read is []));
+        if (string.Join(", ", missed.Select(static one => one.Key).Order(StringComparer.Ordinal)) is [_, ..] names)
+        {
+            yield return $"the app's environment has the stored {names}, but the build and the references on your "
+                + "computer used your shell and files; --remote builds with the stored values";
+        }
+    }
+
     public void Save(TableTransaction tx, string app) => tx.Put(Prefix + app, this);
 
     public override string ToString() => $"{Entries.Count} variables";
