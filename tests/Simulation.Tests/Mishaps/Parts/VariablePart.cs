@@ -13,8 +13,6 @@ sealed class VariablePart(Cluster cluster) : Part("variables of apps", cluster)
 
     public override int Level => ChainLevel.Integrity;
 
-    public override Task SetUpAsync(SimNode node) => WriteAsync(node, "first");
-
     public override Task WriteAsync(SimNode node, string record) => CallAsync(node, VariableCalls.Change(
         App, new() { Set = new Dictionary<string, VariableSetting> { [VariableOf(record)] = new(record) } }));
 

@@ -12,10 +12,13 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
     static readonly (string Flag, Version Since)[] LaterFlags
         = [("--checksum", new(1, 33)), ("--exclude", new(1, 38)), ("--parents", new(1, 40))];
 
+    /// <summary>The last step that each stage has begun.</summary>
+    readonly Dictionary<string, (Instruction Written, Instruction Origin)> _lastSteps = [];
+
     Instruction? _written;
     int? _errorLinesLeft;
 
-    /// <summary>The user's instruction that has begun last; null before the first.</summary>
+    /// <summary>The user's instruction that has begun last, or has failed; null before the first.</summary>
     public Instruction? Current { get; private set; }
 
     public string Summary => Current?.Text is { Length: > SummaryCharsMax } text ? $"{text[..SummaryCharsMax]}..."
@@ -41,11 +44,13 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
         LacksHistory |= line.Contains("internal error: history lists", StringComparison.Ordinal);
         if (Step().Match(line) is { Success: true } step && Find(step) is var (written, origin))
         {
-            (_written, Current) = (written, origin);
+            (_written, Current) = _lastSteps[step.Groups[1].Value] = (written, origin);
             // The steps of an added stage keep their own text.
             return IsRewritten && (written.Keyword == origin.Keyword || origin.Keyword != "RUN")
                 ? step.Value + origin.Text : line;
         }
+        if (line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
+            NoteFailed(line);
         // The error quotes the whole instruction, with the line breaks of its script.
         if (IsRewritten && line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
             _errorLinesLeft = _written!.Json?.Sum(static word => word.Count('\n')) ?? 0;
@@ -56,6 +61,17 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
         _errorLinesLeft = null;
         return line.IndexOf(ErrorMiddle, StringComparison.Ordinal) is >= 0 and var cause
             ? ErrorStart + Summary + line[cause..] : line;
+    }
+
+    /// <summary>A step that reads another stage is announced before that stage runs, so the last one need not be the
+    /// one that has failed. Its flags tell it from the others.</summary>
+    void NoteFailed(string error)
+    {
+        var quoted = _lastSteps.Values
+            .Where(step => step.Written.Flags.Any(static flag => flag.Contains("from=", StringComparison.Ordinal)))
+            .Where(step => step.Written.Flags.All(flag => error.Contains(flag, StringComparison.Ordinal))).ToList();
+        if (quoted is [_, ..])
+            (_written, Current) = quoted.MaxBy(static step => step.Written.Flags.Count);
     }
 
     (Instruction Written, Instruction Origin)? Find(Match step)
