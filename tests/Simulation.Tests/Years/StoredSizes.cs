@@ -31,6 +31,8 @@ sealed class StoredSizes
         [$"rows app-build/{BuildPart.App}/*"] = BuildRows.KeptCount,
         ["rows app-build-log/*/*"] = BuildRows.KeptCount + PreviewRules.CountMax,
         ["rows app-data/*/job"] = 50,
+        [$"rows app-variables/{VariablePart.App}"] = 1,
+        [$"rows app-variables/{VariablePart.App}{InBytes}"] = 32 << 10,
         ["rows graph/log/*"] = GraphLogService.RetainedMax,
         ["rows join/invitation/*"] = JoinService.InvitationsMax,
         ["rows user-deleted/*"] = 10_000,

@@ -9,7 +9,7 @@ namespace QuilActors.Simulation.Tests.Mishaps;
 /// <summary>Each record is a variable of an app that has not been deployed yet.</summary>
 sealed class VariablePart(Cluster cluster) : Part("variables of apps", cluster)
 {
-    const string App = "planned";
+    public const string App = "planned";
 
     public override int Level => ChainLevel.Integrity;
 
