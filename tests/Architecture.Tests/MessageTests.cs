@@ -9,8 +9,8 @@ public sealed partial class MessageTests
     [
         // A node of an earlier release sends only the text.
         "AccessCommand", "AtomicUpdates", "RequestExecutor",
-        // A library, a program or a guest's engine gives only the text.
-        "BuildahLog", "CallResults", "CallRules", "Documents", "SqliteFaults", "UsageErrors",
+        // A library or a guest's engine gives only the text.
+        "CallResults", "CallRules", "Documents", "SqliteFaults", "UsageErrors",
         // A stored or released field begins with its code.
         "InstanceBackoff", "UpText",
         // They only lay a message out, or keep it from being logged twice.

@@ -12,8 +12,8 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
     static readonly (string Flag, Version Since)[] LaterFlags
         = [("--checksum", new(1, 33)), ("--exclude", new(1, 38)), ("--parents", new(1, 40))];
 
-    /// <summary>The last step that each stage has begun.</summary>
-    readonly Dictionary<string, (Instruction Written, Instruction Origin)> _lastSteps = [];
+    /// <summary>The last step that each stage has begun, with the text that Buildah has printed for it.</summary>
+    readonly Dictionary<string, (Instruction Written, Instruction Origin, string Printed)> _lastSteps = [];
 
     Instruction? _written;
     int? _errorLinesLeft;
@@ -44,13 +44,14 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
         LacksHistory |= line.Contains("internal error: history lists", StringComparison.Ordinal);
         if (Step().Match(line) is { Success: true } step && Find(step) is var (written, origin))
         {
-            (_written, Current) = _lastSteps[step.Groups[1].Value] = (written, origin);
+            (_written, Current) = (written, origin);
+            _lastSteps[step.Groups[1].Value] = (written, origin, line[step.Length..]);
             // The steps of an added stage keep their own text.
             return IsRewritten && (written.Keyword == origin.Keyword || origin.Keyword != "RUN")
                 ? step.Value + origin.Text : line;
         }
         if (line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
-            NoteFailed(line);
+            NoteFailed(line[ErrorStart.Length..]);
         // The error quotes the whole instruction, with the line breaks of its script.
         if (IsRewritten && line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
             _errorLinesLeft = _written!.Json?.Sum(static word => word.Count('\n')) ?? 0;
@@ -63,15 +64,14 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
             ? ErrorStart + Summary + line[cause..] : line;
     }
 
-    /// <summary>A step that reads another stage is announced before that stage runs, so the last one need not be the
-    /// one that has failed. Its flags tell it from the others.</summary>
-    void NoteFailed(string error)
+    /// <summary>A step that reads another stage may be announced before that stage runs, so the last one need not be
+    /// the one that has failed. Another one is blamed only if the error quotes more of it.</summary>
+    void NoteFailed(string quoted)
     {
-        var quoted = _lastSteps.Values
-            .Where(step => step.Written.Flags.Any(static flag => flag.Contains("from=", StringComparison.Ordinal)))
-            .Where(step => step.Written.Flags.All(flag => error.Contains(flag, StringComparison.Ordinal))).ToList();
-        if (quoted is [_, ..])
-            (_written, Current) = quoted.MaxBy(static step => step.Written.Flags.Count);
+        var ranked = _lastSteps.Values.OrderByDescending(step => quoted.AsSpan().CommonPrefixLength(step.Printed))
+            .ThenByDescending(step => ReferenceEquals(step.Written, _written)).ToList();
+        if (ranked is [var (written, origin, _), ..])
+            (_written, Current) = (written, origin);
     }
 
     (Instruction Written, Instruction Origin)? Find(Match step)
