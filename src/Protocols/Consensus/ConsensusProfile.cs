@@ -48,7 +48,7 @@ public sealed record ConsensusProfile
     /// <summary>Frames per epoch of mesh reports.</summary>
     public required uint MeshEpochFrames { get; init; }
 
-    /// <summary>Connected peers that a node needs to lead, capped at the number of other members.</summary>
+    /// <summary>Connected peers that a node needs to lead, capped at half of the other members.</summary>
     public required int PeersToLeadMin { get; init; }
 
     /// <summary>k: chunks opened by a storage proof. From chain level 2 on, a byte budget lowers it.</summary>

@@ -15,8 +15,8 @@ public sealed class GenesisException(string message) : Exception(message)
 }
 
 /// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
-/// indexSteps, vdf, pulseSquarings, frameSquarings, level, accountEpoch and firstFilter. Unknown fields are errors,
-/// since a node that ignores one may leave the network.</summary>
+/// indexSteps, vdf, pulseSquarings, frameSquarings, joinFrames, level, accountEpoch and firstFilter. Unknown fields
+/// are errors, since a node that ignores one may leave the network.</summary>
 public static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
@@ -26,7 +26,7 @@ public static class GenesisFile
     static readonly string[] Fields =
     [
         "format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "level", "accountEpoch",
-        "firstFilter", "vdf", "pulseSquarings", "frameSquarings", "members",
+        "firstFilter", "vdf", "pulseSquarings", "frameSquarings", "joinFrames", "members",
     ];
 
     public static string ToJson(Genesis genesis)
@@ -45,7 +45,7 @@ public static class GenesisFile
             json.WriteNumber("shardBits", genesis.ShardBits);
             if (genesis.Profile.IndexSteps > 0)
                 json.WriteNumber("indexSteps", genesis.Profile.IndexSteps);
-            WriteVdf(json, genesis.Profile);
+            WriteTiming(json, genesis.Profile);
             if (genesis.Level > ChainLevel.Initial)
                 json.WriteNumber("level", genesis.Level);
             if (genesis.AccountEpoch > 0)
@@ -94,7 +94,7 @@ public static class GenesisFile
                 $"profile '{name}' is not known; known: {string.Join(", ", ConsensusProfile.All.Select(p => p.Name))}");
         if (root.TryGetProperty("indexSteps", out _))
             profile = profile with { IndexSteps = Number(root, "indexSteps", FrameLimits.IndexStepsMax) };
-        profile = WithVdf(root, profile);
+        profile = profile.Secure ? WithCalibration(root, profile) : WithVdf(root, profile);
         var filter = Hash(root, "filter");
         if (filter.IsZero)
             throw new GenesisException("filter must not be zero, which is reserved for the master clock");
@@ -111,9 +111,9 @@ public static class GenesisFile
 
     static ConsensusProfile? Named(string name) => ConsensusProfile.All.FirstOrDefault(known => known.Name == name);
 
-    static void WriteVdf(Utf8JsonWriter json, ConsensusProfile profile)
+    static void WriteTiming(Utf8JsonWriter json, ConsensusProfile profile)
     {
-        if (Named(profile.Name) is not { Secure: false } named)
+        if (Named(profile.Name) is not { } named)
             return;
         if (profile.VdfProfile != named.VdfProfile)
             json.WriteString("vdf", profile.VdfProfile);
@@ -121,22 +121,43 @@ public static class GenesisFile
             json.WriteNumber("pulseSquarings", profile.MasterDifficulty);
         if (profile.DataDifficulty != named.DataDifficulty)
             json.WriteNumber("frameSquarings", profile.DataDifficulty);
+        if (named.Secure && profile.ConfirmFramesMin != named.ConfirmFramesMin)
+            json.WriteNumber("joinFrames", profile.ConfirmFramesMin);
     }
 
-    /// <summary>A development network may choose a lighter VDF. A secure one relies on the delay.</summary>
+    /// <summary>A development network may choose a lighter VDF.</summary>
     static ConsensusProfile WithVdf(JsonElement root, ConsensusProfile profile)
     {
-        var name = Has("vdf") ? Text(root, "vdf") : profile.VdfProfile;
+        Forbid(root, "joinFrames", profile);
+        var name = root.TryGetProperty("vdf", out _) ? Text(root, "vdf") : profile.VdfProfile;
         if (!VdfProfile.TryFind(name, out var vdf))
             throw new GenesisException($"vdf '{name}' is not known; known: {string.Join(", ", VdfProfile.All)}");
         return profile.WithVdf(vdf,
             Squarings("pulseSquarings", profile.MasterDifficulty), Squarings("frameSquarings", profile.DataDifficulty));
 
-        uint Squarings(string field, uint max) => Has(field) ? (uint)Number(root, field, (int)max, min: 1) : max;
+        uint Squarings(string field, uint max) => Optional(root, field, 1, max) ?? max;
+    }
 
-        bool Has(string field) => root.TryGetProperty(field, out _) is var has && has && profile.Secure
-            ? throw new GenesisException($"{field} cannot be set with the {profile.Name} profile")
-            : has;
+    /// <summary>A secure network relies on its VDF and its delay, so it can only fit the delay to its machines.
+    /// </summary>
+    static ConsensusProfile WithCalibration(JsonElement root, ConsensusProfile profile)
+    {
+        Forbid(root, "vdf", profile);
+        var wait = Optional(root, "joinFrames", Calibration.JoinFrames, (uint)profile.ConfirmFramesMin);
+        return (profile with { ConfirmFramesMin = wait ?? profile.ConfirmFramesMin }).WithSquarings(
+            Squarings("pulseSquarings") ?? profile.MasterDifficulty,
+            Squarings("frameSquarings") ?? profile.DataDifficulty);
+
+        uint? Squarings(string field) => Optional(root, field, Calibration.SquaringsMin, Calibration.SquaringsMax);
+    }
+
+    static uint? Optional(JsonElement root, string name, uint min, uint max)
+        => root.TryGetProperty(name, out _) ? (uint)Number(root, name, (int)max, (int)min) : null;
+
+    static void Forbid(JsonElement root, string name, ConsensusProfile profile)
+    {
+        if (root.TryGetProperty(name, out _))
+            throw new GenesisException($"{name} cannot be set with the {profile.Name} profile");
     }
 
     static int Level(JsonElement root)

@@ -43,6 +43,22 @@ public sealed class SurroundingsTests
         Assert.Null(_around.Fault);
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 1)]
+    [InlineData(3, 2)]
+    [InlineData(9, 3)]
+    public void A_majority_leads_without_the_other_members(int others, int needed)
+    {
+        var around = new Surroundings(ConsensusProfile.Mainnet.PeersToLeadMin) { OtherMembers = others };
+        for (byte peer = 0; peer < needed; peer++)
+        {
+            Assert.NotNull(around.Fault);
+            around.OnConnected(PeerId.FromEd25519([peer, .. new byte[31]]));
+        }
+        Assert.Null(around.Fault);
+    }
+
     [Fact]
     public void A_network_of_one_needs_nobody()
         => Assert.Null(new Surroundings(peersMin: 0).Fault);

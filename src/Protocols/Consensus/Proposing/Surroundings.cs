@@ -13,7 +13,8 @@ public sealed class Surroundings(int peersMin)
     /// <summary>The number of connected peers.</summary>
     public int Peers => _peers.Count;
 
-    /// <summary>Other members that are expected to run. No more peers than these are required.</summary>
+    /// <summary>Other members that are expected to run. Half of them are enough peers, so that a minority can
+    /// fail.</summary>
     internal int OtherMembers { get; set; } = int.MaxValue;
 
     internal bool HasAllMembers => _peers.Count - _silent.Count >= OtherMembers;
@@ -23,7 +24,7 @@ public sealed class Surroundings(int peersMin)
     {
         get
         {
-            var needed = Math.Min(peersMin, OtherMembers);
+            var needed = Math.Min(peersMin, OtherMembers - (OtherMembers / 2));
             if (_peers.Count < needed)
                 return $"NoPeers: {_peers.Count} connected, at least {needed} needed to lead";
             if (_peers.Count - _silent.Count < needed)
