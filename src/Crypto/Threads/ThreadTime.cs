@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace QuilActors.Bench;
+namespace QuilActors.Crypto.Threads;
 
 /// <summary>Processor time of this thread, so that other programs on the machine change little; the wall clock where
 /// the system does not tell it.</summary>
