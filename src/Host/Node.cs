@@ -203,7 +203,7 @@ public sealed class Node : IAsyncDisposable
             ReplacedKeys = () => home.ReplacedKeys,
             SharedFiles = new SharedFiles(settings.Node, genesis, home, keys, credentials),
             Keep = settings.Journal.Keep,
-            SlowsWhenIdle = ServerHome.Is(Path.GetDirectoryName(settings.Node.GenesisFile)!),
+            SlowsWhenIdle = SlowsWhenIdle(settings, genesis.Profile),
             Vault = await ChatStreams.HideAsync(
                 await OpenVaultAsync(settings, identity, store), store.Actors.Database, genesis.Level, output.Info),
             Comms = settings.Comms,
@@ -222,7 +222,6 @@ public sealed class Node : IAsyncDisposable
             {
                 Identity = identity,
                 Version = Version(),
-                Chain = genesis.Chain,
                 VdfPath = vdf.Note,
                 Names = home.Names,
                 PeerNames = home.PeerNames,
@@ -283,7 +282,11 @@ public sealed class Node : IAsyncDisposable
         Ended = EndAsync(feed, moved.Task, check.Failed, store, cluster?.View, output);
     }
 
-    /// <summary>Servers have the development profile for its short slots, but hold real data.</summary>
+    /// <summary>An adjusted difficulty would take slow frames for slow machines, and fall to its minimum.</summary>
+    internal static bool SlowsWhenIdle(NodeSettings settings, ConsensusProfile profile)
+        => profile.AdjustedDifficultyMax is null && ServerHome.Is(Path.GetDirectoryName(settings.Node.GenesisFile)!);
+
+    /// <summary>Servers may have the development profile for its short slots, but hold real data.</summary>
     internal static StorageTuning TuningOf(NodeSettings settings, ConsensusProfile profile)
         => settings.Steward.Over(ServerHome.Is(Path.GetDirectoryName(settings.Node.GenesisFile)!)
             ? StorageTuning.Mainnet : StorageTuning.Of(profile));

@@ -29,6 +29,7 @@ using QuilActors.Host.Servers;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host;
@@ -82,8 +83,11 @@ sealed class NodeGateways(
         var builder = apps.CreateBuildMachine();
         var git = Own(new GitGateway(admin, apps.Ports, builder));
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
-        var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(git.Before(
-            HttpSpans.Around("apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)))));
+        var market = new MarketFilePage(new MarketEndpoints(admin).OpenFileAsync, TimeProvider.System);
+        var hosts = new AppHosts(settings.Apps.Domain);
+        var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(git.Before(market.Before(
+            host => hosts.IsFreeDomain(apps.Ports.Directory, host), HttpSpans.Around(
+                "apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync))))));
         if (cluster is not null)
         {
             // After the drain, during which a leader still accepts requests.

@@ -26,6 +26,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
 
     /// <summary>The pooled requests, kept while the chain restarts.</summary>
     IReadOnlyList<Request> _left = [];
+    string _awaited = "reading the master clock's journal";
     string? _cause;
     string? _stopped;
     bool _isForked, _isOutdated;
@@ -36,6 +37,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
         ChainCodecs.Register(Context.System);
         _master = Context.Watch(Context.ActorOf(NodeProps.Of(() => new MasterClock(settings)), "master-clock"));
         Receive<MasterAdvanced>(OnMaster);
+        Receive<FirstPulseBegun>(_ => _awaited = "computing the first pulse of the master clock");
         Receive<MasterGap>(gap => _filter?.Tell(gap));
         Receive<ImportMasters>(_master.Forward);
         Receive<RestartChain>(restart =>
@@ -107,7 +109,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
                 NodeProps.Of(() => new RoundCoordinator(_settings, _master)),
                 $"filter-{_settings.Genesis.ShortFilter}"));
             _filter.Tell(new RequeueRequests(_left));
-            _left = [];
+            (_left, _awaited) = ([], "restarting the chain");
         }
         _filter.Tell(advanced);
     }
@@ -125,7 +127,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
         var (genesis, profile) = (_settings.Genesis, _settings.Genesis.Profile);
         return new ChainStatus(
             _stopped is null ? ChainPhase.Recovering : ChainPhase.Degraded,
-            _stopped is null ? "reading the master clock's journal" : $"stopped: {_stopped}",
+            _stopped is null ? _awaited : $"stopped: {_stopped}",
             profile.Name, genesis.Filter, Bytes32.Zero, null, Bytes32.Zero, 0, 0,
             new ChainVdf(profile.VdfProfile, profile.DataDifficulty, 0, 0, 0, profile.Secure), false, 0, 0, [], 0);
     }

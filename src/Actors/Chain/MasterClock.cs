@@ -133,6 +133,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     {
         if (_line.IsEmpty)
         {
+            Context.Parent.Tell(new FirstPulseBegun());
             Prove();
             return;
         }

@@ -12,6 +12,9 @@ sealed record MasterAdvanced(MasterLine Line);
 /// <summary>A pulse or pulses arrived far ahead of what is known.</summary>
 sealed record MasterGap(ulong Number);
 
+/// <summary>The master clock's journal is empty, and the chain waits until the first pulse has been computed.</summary>
+sealed record FirstPulseBegun;
+
 /// <summary>To the master clock: pulses for a peer. Answer: <see cref="MastersReply"/> or <see cref="NotKept"/>.
 /// </summary>
 sealed record ReadMasters(ulong From, int Count);

@@ -52,7 +52,10 @@ sealed class Invitations(NodePorts ports, NodeActors actors)
         var claim = new InvitationClaim(
             JoinToken.HashOf(request.Token), History.Exclusions, $"{key}", ServerRow.TextsOf(request.Addresses));
         if (!request.IsClaim)
-            return new JoinGrant((await AskAsync(JoinCalls.Check(claim))).Now, [], []);
+        {
+            return new JoinGrant((await AskAsync(JoinCalls.Check(claim))).Now, [], [])
+            { Genesis = GenesisFile.ToJson(ports.Genesis) };
+        }
         // Read before the admission, which fails if a rotation has replaced them.
         var files = ports.SharedFiles!.Export();
         var rows = await AskAsync(JoinCalls.Claim(claim));

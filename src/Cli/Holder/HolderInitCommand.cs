@@ -122,8 +122,7 @@ sealed class HolderInitCommand(CliContext context)
 
     void ExplainOffer(ParseResult parsed, HolderFiles files, MarketFile market)
     {
-        var address = CoinAddress.Format(
-            ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)), market.Genesis.Chain);
+        var address = CoinAddress.Format(ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)));
         context.Say(parsed, $"once it runs, `quil holder status` shows the bond to send to {address}");
         context.Say(parsed, $"back up {files.Layout.KeyFile}: it owns the bond and the earnings");
         var rule = OfferAddresses.Of(market);

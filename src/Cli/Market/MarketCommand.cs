@@ -1,4 +1,5 @@
 using QuilActors.Cli.Token;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -80,11 +81,14 @@ static class MarketCommand
             context.Say(parsed, "voting, and waiting until the vote is final ...");
             var view = await VoteAsync(admin, units, cancel);
             Print(print, view);
-            context.Say(parsed, view.IsOpen
-                ? $"give holders and accounts the public file: quil market file > {MarketFile.Name}"
+            context.Say(parsed, view.IsOpen ? $"give holders and accounts the public file: {SourceOf(context, parsed)}"
                 : "the market opens once more than two thirds of the Active members have voted for the same bond");
         }, bond, yes);
     }
+
+    static string SourceOf(CliContext context, ParseResult parsed)
+        => !context.IsRemote(parsed) && ServerSettings.Read(context.HomeOf(parsed)) is { Domain: var domain }
+            ? $"https://{domain}/{MarketFile.Name}" : $"quil market file > {MarketFile.Name}";
 
     static async Task<MarketFile> FileAsync(
         CliContext context, ParseResult parsed, AdminClient admin, CancellationToken cancel)
@@ -94,7 +98,10 @@ static class MarketCommand
         if (file.Checkpoint is null && await TryReadAsync(admin, cancel) is { IsOwn: true, IsOpen: false })
             context.Complain("warning: this describes a private network; nobody can join before `quil market open`");
         if (file.Nodes[0].Reach < Reach.Everywhere)
-            context.Say(parsed, "the addresses are not public; for the internet, set quil.p2p.announce at the members");
+        {
+            context.Say(parsed, "the addresses are not public; for the internet, set quil.p2p.announce at the members, "
+                + "as with `quil server init --address IP`");
+        }
         if (file.Checkpoint is { Time: var time })
         {
             var expiry = Units.Time(time + TrustedCheckpoint.Lifetime(file.Genesis.Profile));

@@ -16,6 +16,7 @@ sealed class InitVerb(CliContext context)
 
     readonly ServerSetup _setup = new(context);
     readonly SettingsOptions _settings = new();
+    readonly GenesisOptions _genesis = new();
 
     readonly Option<string> _phrase = new("--phrase-file")
     { Description = "the owner's words, from `quil account phrase --new` (default: new ones)", HelpName = "file" };
@@ -23,8 +24,10 @@ sealed class InitVerb(CliContext context)
     readonly Option<bool> _skipsDns = new("--skip-dns-check")
     { Description = "accept that the domain leads elsewhere, such as to a load balancer" };
 
+    static string GenesisFile => HomeKeys.Widest(Home).GenesisFile;
+
     public Command Build() => Verb.Plain("init", "Make this machine the first server, with HTTPS and an owner",
-        RunAsync, [.. _settings.All, _phrase, _skipsDns, .. _setup.Options]);
+        RunAsync, [.. _settings.All, .. _genesis.All, _phrase, _skipsDns, .. _setup.Options]);
 
     static NodeLayout FindNode(bool isServer) => ServerHome.NodesIn(Home) switch
     {
@@ -41,14 +44,16 @@ sealed class InitVerb(CliContext context)
     {
         _setup.RequireMachine(parsed);
         var stored = ServerSettings.Read(Home);
+        var existing = File.Exists(GenesisFile) ? GenesisSetup.Read(GenesisFile) : null;
         var settings = await _settings.ReadAsync(
             parsed, stored ?? ServerSettings.Read(Home, ServerSettings.RestoredName),
-            isNewNetwork: !File.Exists(HomeKeys.Widest(Home).GenesisFile), cancel);
+            isNewNetwork: existing is null, cancel);
         var phrase = await ReadPhraseAsync(parsed, cancel);
         var node = FindNode(isServer: stored is not null);
-        await PrepareAsync(parsed, node, settings, stored, cancel);
+        var plan = _genesis.Read(parsed, existing, DelaySpeed.MeasureCarefully);
+        await PrepareAsync(parsed, node, plan, settings, stored, cancel);
         if (!File.Exists(node.ConfigFile))
-            DevnetSetup.Prepare(ServerHome.LayoutOf(Home, node.Name));
+            DevnetSetup.Prepare(ServerHome.LayoutOf(Home, node.Name), profile: plan.Profile);
         if (stored is null)
             SettingsFile.Write(LoginPendingFile, []);
 
@@ -60,6 +65,8 @@ sealed class InitVerb(CliContext context)
         await start.NameOwnerAsync(phrase, asks: !parsed.GetValue(_setup.Yes), cancel);
         await start.AwaitCertificateAsync(settings.Domain, cancel);
         Print(parsed, node, settings, File.Exists(LoginPendingFile) ? await start.CreateTokenAsync(cancel) : null);
+        if (plan.Profile is { Secure: true })
+            context.Say(parsed, "Add all other servers with `quil server invite` before you run `quil market open`.");
         File.Delete(LoginPendingFile);
         return ExitCode.Ok;
     }
@@ -76,18 +83,20 @@ sealed class InitVerb(CliContext context)
 
     /// <summary>A check that has passed before only warns, so that it cannot keep a server from starting.</summary>
     async Task PrepareAsync(
-        ParseResult parsed, NodeLayout node, ServerSettings settings, ServerSettings? stored, CancellationToken cancel)
+        ParseResult parsed, NodeLayout node, GenesisPlan plan, ServerSettings settings, ServerSettings? stored,
+        CancellationToken cancel)
     {
-        var (findings, addresses) = (new List<Finding>(), _setup.AddressesOf(parsed));
+        var (findings, addresses) = (new List<Finding>(plan.Findings), _setup.AddressesOf(parsed));
         List<string> steps =
         [
-            !File.Exists(HomeKeys.Widest(Home).GenesisFile) ? $"create a network with its keys and data in {Home}"
+            !File.Exists(GenesisFile) ? $"create a network with its keys and data in {Home}"
             : ServerHome.IsConfigured(Home, node.Name, settings, addresses) ? $"keep the network in {Home}"
             : $"keep the network in {Home}, and restart {node.Name} with the new settings",
+            .. plan.Steps,
         ];
         steps.AddRange(StepsFor(settings, stored));
         findings.AddRange(Preflight.Overrides(settings, ServerSetup.Load(settings)));
-        if (stored is null && settings.Revision == ServerSettings.New && File.Exists(HomeKeys.Widest(Home).GenesisFile))
+        if (stored is null && settings.Revision == ServerSettings.New && File.Exists(GenesisFile))
         {
             findings.Add(Finding.Warning("settings", "this home has none, as after the restore of a backup of 0.5.0",
                 "check `quil server settings` afterwards, and repeat missing ones such as quil.apps.outbound"));

@@ -110,8 +110,9 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
     {
         context.Say(parsed, "checking the token with the network ...");
         var before = DateTimeOffset.UtcNow;
-        var theirs = await home.CheckAsync(cancel);
-        return [Preflight.Clock("the network", before, theirs, DateTimeOffset.UtcNow)];
+        var (theirs, profile) = await home.CheckAsync(cancel);
+        var clock = Preflight.Clock("the network", before, theirs, DateTimeOffset.UtcNow);
+        return profile is null ? [clock] : [clock, .. SpeedCheck.For(profile)];
     }
 
     Task FollowAsync(AdminClient admin, CancellationToken cancel)

@@ -1,4 +1,5 @@
 using System.CommandLine.Invocation;
+using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Token;
 
@@ -46,9 +47,8 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
 
     public async Task ClaimAsync() => Print(await FollowAsync(await admin.CallAsync(MarketRoutes.Claim, cancel)));
 
-    public async Task TransferAsync(string to, UInt128 units)
+    public async Task TransferAsync(TransferRequest request)
     {
-        var request = new TransferRequest(await AddressInput.OnMarketAsync(admin, to, cancel), units);
         for (var count = 0; count < StepsMax; count++)
         {
             var step = await admin.CallAsync(MarketRoutes.Transfer, request, cancel);
@@ -106,7 +106,7 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
     Task<MarketBalanceView> ReadAsync() => admin.CallAsync(MarketRoutes.GetBalance, cancel);
 
     void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
-        ("address", view.ShownAddress),
+        ("address", CoinAddress.Format(view.Address)),
         ("coins", $"{Units.FineQuil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"),
         ("escrow", Units.FineQuil(view.EscrowUnits)),
         ("to claim", Units.FineQuil(view.ClaimableUnits)),

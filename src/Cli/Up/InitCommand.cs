@@ -20,11 +20,8 @@ static class InitCommand
             Description = "IP address of each node; with --machines, list n1's machines first",
             HelpName = "ip,ip,..",
         };
-        var profile = new Option<string?>("--profile")
-        {
-            Description = "consensus profile: devnet (default), or mainnet (10 s slots, fees, one machine per node)",
-            HelpName = "NAME",
-        };
+        var profile = ProfileOption.Create(
+            "consensus profile: devnet (default), or mainnet (10 s slots, fees, one machine per node)");
         return Verb.Plain("init", "Create a network's keys, genesis and settings", (parsed, _) =>
         {
             var home = context.HomeOf(parsed);
@@ -32,7 +29,8 @@ static class InitCommand
             var together = parsed.GetValue(machines);
             DevnetSetup.Prepare(
                 layout, Hosts(parsed.GetValue(addresses), layout.NodeCount + Math.Max(0, together - 1)), together,
-                Profile(parsed.GetValue(profile)));
+                ProfileOption.Read(parsed, profile) is var named && named is { Secure: true }
+                    && !File.Exists(layout.GenesisFile) ? Calibrate(context, parsed, named) : named);
             foreach (var node in layout.Nodes.Where(static node => !File.Exists(node.KeyFile)))
             {
                 var missing = RequiredKeys.MissingNodeKey(node.Name, node.KeyFile);
@@ -46,10 +44,19 @@ static class InitCommand
         }, nodes, machines, basePort, addresses, profile);
     }
 
-    static ConsensusProfile? Profile(string? name) => name is null ? null
-        : ConsensusProfile.All.FirstOrDefault(one => one.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase))
-            ?? throw new CliException(ExitCode.Usage, "BadProfile", $"there is no profile '{name}'",
-                $"name {string.Join(" or ", ConsensusProfile.All.Select(static one => one.Name))}");
+    /// <summary>The nodes may run on other machines, so a slow one is not refused, and a fast one does not make the
+    /// pulses longer than the profile's.</summary>
+    static ConsensusProfile Calibrate(CliContext context, ParseResult parsed, ConsensusProfile profile)
+    {
+        var speed = DelaySpeed.MeasureCarefully(profile);
+        var squarings = Math.Clamp(speed.PulseSquarings, Calibration.SquaringsMin, profile.MasterDifficulty);
+        var found = speed.Describe(squarings);
+        if (speed.PulseSquarings < squarings)
+            context.Complain($"warning: {found}; it cannot be shorter, so run the nodes on faster machines");
+        else
+            context.Say(parsed, found);
+        return profile.Calibrated(squarings);
+    }
 
     static IPAddress[]? Hosts(string? text, int count)
     {

@@ -41,6 +41,10 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
 
     Genesis Genesis => context.Genesis ?? throw Starting();
 
+    /// <summary>The file of the network's own market; null while that is closed.</summary>
+    public async Task<string?> OpenFileAsync()
+        => await OwnAsync() is { State.Market.IsOpen: true } final ? (await OwnFileAsync(final)).Text : null;
+
     async Task<MarketView> StatusAsync()
         => await JoinedAsync() is { } joined ? await ViewAsync(joined) : ViewOf(await OwnAsync());
 

@@ -57,10 +57,15 @@ sealed class JoiningHome
     string KeyFile => Node?.KeyFile ?? Path.Combine(_layout.Home, PendingKeyName);
 
     /// <summary>Changes nothing, here or in the network.</summary>
-    /// <returns>The network's time.</returns>
+    /// <returns>The network's time, and its profile unless the member's release is too old to tell it.</returns>
     /// <exception cref="Refusal">The token is not valid, or no member could serve it.</exception>
-    public async Task<DateTimeOffset> CheckAsync(CancellationToken cancel)
-        => DateTimeOffset.FromUnixTimeMilliseconds((await PresentAsync(new(_token.Bytes, false, []), cancel)).Now);
+    /// <exception cref="SetupException">This program cannot read the network's genesis.</exception>
+    public async Task<(DateTimeOffset Time, ConsensusProfile? Profile)> CheckAsync(CancellationToken cancel)
+    {
+        var grant = await PresentAsync(new(_token.Bytes, false, []), cancel);
+        return (DateTimeOffset.FromUnixTimeMilliseconds(grant.Now),
+            grant.Genesis is { } text ? Decode(() => GenesisFile.Parse(text).Profile) : null);
+    }
 
     /// <exception cref="Refusal">The token is not valid, or no member could serve it.</exception>
     /// <inheritdoc cref="Install"/>
@@ -128,15 +133,20 @@ sealed class JoiningHome
 
     static void Write(string path, string text) => SettingsFile.Write(path, Encoding.UTF8.GetBytes(text));
 
-    ExportedFiles Open(JoinGrant grant)
+    ExportedFiles Open(JoinGrant grant) => Decode(() =>
+    {
+        var files = JsonSerializer.Deserialize(grant.Files, ExportedFilesJson.Default.ExportedFiles)
+            ?? throw new JsonException();
+        return GenesisFile.Parse(files.Genesis).FirstSelector() == _token.Network ? files
+            : throw new SetupException("the member belongs to another network than the token",
+                "get a new token with `quil server invite`", SetupFault.Conflict);
+    });
+
+    static T Decode<T>(Func<T> read)
     {
         try
         {
-            var files = JsonSerializer.Deserialize(grant.Files, ExportedFilesJson.Default.ExportedFiles)
-                ?? throw new JsonException();
-            return GenesisFile.Parse(files.Genesis).FirstSelector() == _token.Network ? files
-                : throw new SetupException("the member belongs to another network than the token",
-                    "get a new token with `quil server invite`", SetupFault.Conflict);
+            return read();
         }
         catch (Exception e) when (e is JsonException or GenesisException)
         {

@@ -1,7 +1,6 @@
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
@@ -41,8 +40,7 @@ sealed record MarketAnswer(
     public SeatLink? Link => Seats is { Committee.Seats.IsEmpty: false }
         ? new SeatLink(Balance.Certificate, Balance.Header, Seats) : null;
 
-    public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary)
-    { Chain = ChainId.Of(Balance.Header.Filter) };
+    public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary);
 
     public SeatList ToSeats() => new(Head, Seats?.Summary.Opening ?? Opening.None, Seats?.Committee ?? Committee.None,
         [.. Validators.SelectMany(static range => range.Records)]);

@@ -195,6 +195,14 @@ public sealed class SharedSettingsTests : IAsyncLifetime
         StorageTuning Tuning() => Host.Node.TuningOf(server.Running, ConsensusProfile.Devnet);
     }
 
+    [Fact]
+    public void A_server_of_a_secure_network_keeps_the_full_pace()
+    {
+        var settings = Add().Running;
+        Assert.True(Host.Node.SlowsWhenIdle(settings, ConsensusProfile.Devnet));
+        Assert.False(Host.Node.SlowsWhenIdle(settings, ConsensusProfile.Mainnet));
+    }
+
     Machine Add(ServerSettings? settings = null, string site = "")
     {
         _servers.Add(new(this, (byte)(_servers.Count + 1), settings ?? Plain, site));

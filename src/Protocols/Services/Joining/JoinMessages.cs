@@ -36,12 +36,15 @@ sealed record JoinRequest(byte[] Token, bool IsClaim, IReadOnlyList<Multiaddr> A
         => new(reader.Bytes(JoinToken.BytesMax).ToArray(), reader.Flag(), AddressList.Read(ref reader));
 }
 
-/// <summary>What a member gives to a new server. Without a claim, it has only the time.</summary>
+/// <summary>What a member gives to a new server. Without a claim, it has only the time and the genesis.</summary>
 /// <param name="Now">The agreed time, in milliseconds since 1970.</param>
 /// <param name="Servers">Including the new one.</param>
 /// <param name="Files">The settings and secrets that all servers share.</param>
 sealed record JoinGrant(long Now, IReadOnlyList<ServerRow> Servers, byte[] Files)
 {
+    /// <summary>The genesis file, for which the server checks its machine. Releases up to 0.6.0 send none.</summary>
+    public string? Genesis { get; init; }
+
     /// <summary>It is newer than whatever the server's own journal says.</summary>
     public MemberDirectory DirectoryOf(Bytes32 filter) => new(filter, ulong.MaxValue, IsMarketOpen: false,
         [.. Servers.Select(static one => new DirectoryEntry(one.PublicKey(), IsActive: true, one.Addresses))]);

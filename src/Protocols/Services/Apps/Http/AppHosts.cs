@@ -29,6 +29,9 @@ sealed class AppHosts(string? domain)
             : apps.FindByHost(host);
     }
 
+    /// <summary>Whether a host is the parent domain itself, and no app is served there.</summary>
+    public bool IsFreeDomain(AppDirectory apps, string host) => Normalize(host) == domain && Find(apps, host) is null;
+
     /// <summary>Whether a cookie that this host sets for its domain could reach other apps.</summary>
     public bool SharesDomain(string host)
         => _parents.Any(parent => $".{Normalize(host)}".EndsWith($".{parent}", StringComparison.Ordinal));
