@@ -5,6 +5,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -15,6 +16,9 @@ namespace QuilActors.Actors.Chain;
 /// compared.</summary>
 sealed class BranchValidator : ReceiveActor, IInspectable
 {
+    /// <summary>A batch has more proofs than the verifiers' queue takes, and a forged one ends it early.</summary>
+    const int ChecksAtOnce = 32;
+
     static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(5);
 
     readonly ChainSettings _settings;
@@ -25,6 +29,9 @@ sealed class BranchValidator : ReceiveActor, IInspectable
     readonly IActorRef _anchor;
     readonly Queue<Frame> _frames = new();
     readonly HashSet<VerifyVdf> _checks = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Those of the checks that the verifiers have not been given yet.</summary>
+    readonly Queue<VerifyVdf> _unsent = new();
     JudgeBranch? _asked;
     FarBranch? _branch;
 
@@ -164,18 +171,26 @@ sealed class BranchValidator : ReceiveActor, IInspectable
             }
             _frames.Dequeue();
             if (SeedStep.In(frame.Body) is { } step)
-                _checks.Add(VdfLink.CheckOf(step, _rules.Profile));
-            if (!SpotChecks.ApplyAfter(_branch.Head.State) || IsSampled(frame.Header, now))
-                _checks.Add(new VerifyVdf(
-                    frame.Header.VdfInput().ToArray(), frame.Header.Difficulty, frame.Header.VdfOutput, _vdf));
+                Plan(VdfLink.CheckOf(step, _rules.Profile));
+            if (SpotChecks.ApplyAfter(_branch.Head.State) && !IsSampled(frame.Header, now))
+                continue;
+            Plan(new(frame.Header.VdfInput().ToArray(), frame.Header.Difficulty, frame.Header.VdfOutput, _vdf));
+            foreach (var ticket in frame.Body.Requests.Where(Ticket.IsKindOf))
+                Plan(VdfLink.CheckOf(ticket, _rules.Profile));
         }
         Check();
+    }
+
+    void Plan(VerifyVdf check)
+    {
+        _checks.Add(check);
+        _unsent.Enqueue(check);
     }
 
     void Check()
     {
         _frames.Clear();
-        foreach (var check in _checks)
+        while (_checks.Count - _unsent.Count < ChecksAtOnce && _unsent.TryDequeue(out var check))
             _settings.Verifiers.Tell(check);
         if (_checks.Count == 0)
             FetchOrFinish();
@@ -212,8 +227,8 @@ sealed class BranchValidator : ReceiveActor, IInspectable
             Refuse($"a VDF proof was not accepted: {verified.Verdict}",
                 verified.Verdict.IsInvalid ? BranchFault.Forged : BranchFault.None);
         }
-        else if (_checks.Count == 0)
-            FetchOrFinish();
+        else
+            Check();
     }
 
     void End()
@@ -240,5 +255,6 @@ sealed class BranchValidator : ReceiveActor, IInspectable
             _branch = null;
         _frames.Clear();
         _checks.Clear();
+        _unsent.Clear();
     }
 }

@@ -5,6 +5,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -146,4 +147,12 @@ static class VdfLink
 
     public static VerifyVdf CheckOf(SeedStep step, ConsensusProfile profile)
         => new(step.Input.ToArray(), profile.Seeds.StepDifficulty, step.Output, Profile(profile));
+
+    /// <param name="request">A well-formed ticket.</param>
+    public static VerifyVdf CheckOf(Request request, ConsensusProfile profile)
+    {
+        var ticket = request.BodyAs<Ticket>()!;
+        return new(Ticket.PuzzleOf(ticket.Checkpoint, request.PublicKey, ticket.Counter).ToArray(),
+            profile.Tickets.Squarings, ticket.Output, Profile(profile));
+    }
 }

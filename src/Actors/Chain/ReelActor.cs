@@ -233,6 +233,9 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case CheckSeedStep check:
                 _proofs[_early.Take(VdfLink.CheckOf(check.Step, _rules.Profile), Self)] = check.HeaderHash;
                 break;
+            case CheckTicket check:
+                _proofs[_early.Take(VdfLink.CheckOf(check.Ticket, _rules.Profile), Self)] = check.HeaderHash;
+                break;
             case RequireWork:
                 _work.Tell(decision);
                 break;

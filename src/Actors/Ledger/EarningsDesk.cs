@@ -178,12 +178,13 @@ public sealed class EarningsDesk
             {
                 var floor = (UInt128)((BigInteger)prover.Score * ruled / reward.ScoreTotal);
                 var isValidators = prover.Prover == ValidatorPool.Address;
+                var isTickets = prover.Prover == LaunchShares.TicketsAddress;
                 return new ShareView
                 {
                     Prover = prover.Prover,
-                    Name = isValidators ? ValidatorPool.Name
+                    Name = isValidators ? ValidatorPool.Name : isTickets ? LaunchShares.TicketsName
                         : prover.Prover == DealPool.Address ? DealPool.Name : nameOf(prover.Prover),
-                    Storage = prover.StorageScore,
+                    Storage = isTickets ? 0 : prover.StorageScore,
                     Network = isValidators ? 0 : prover.MeshScore,
                     Votes = isValidators ? ValidatorPool.VoteScore(prover) : 0,
                     Leader = prover.LeaderScore,

@@ -91,6 +91,12 @@ public sealed record ConsensusProfile
 
     internal SeedTerms Seeds { get; init; } = SeedTerms.Devnet;
 
+    /// <summary>Whether anybody can earn by tickets, and the members get only a tenth. Set in the genesis file.
+    /// </summary>
+    internal bool IsFairLaunch { get; init; }
+
+    internal TicketTerms Tickets { get; init; } = TicketTerms.Devnet;
+
     /// <summary>3 to 7 nodes on one machine, slots of one second.</summary>
     public static ConsensusProfile Devnet { get; } = new()
     {
@@ -139,6 +145,7 @@ public sealed record ConsensusProfile
         Market = MarketTerms.Mainnet,
         Validators = ValidatorTerms.Mainnet,
         Seeds = SeedTerms.Mainnet,
+        Tickets = TicketTerms.Mainnet,
         ChargesFees = true,
         Secure = true,
     };

@@ -97,6 +97,12 @@ public enum RequestResult
 
     /// <summary>The validator has equivocated.</summary>
     Slashed,
+
+    /// <summary>The ticket's checkpoint is too old, from before the market opened, or not on this branch.</summary>
+    TicketExpired,
+
+    /// <summary>The ticket's output does not win at the target of its checkpoint.</summary>
+    TicketAboveTarget,
 }
 
 /// <summary>A request's hash with its result.</summary>

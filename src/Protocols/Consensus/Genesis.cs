@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 using Member = QuilActors.Protocols.Frames.Member;
 
@@ -98,7 +99,8 @@ public sealed record Genesis(
             shard, ChainHashes.AddressOf(key), key, 0, 0, MemberState.Active, 0))));
     }
 
-    internal ChainState FirstState() => ChainState.First(Ring()).WithLevel(Level);
+    internal ChainState FirstState() => ChainState.First(Ring()).WithLevel(Level)
+        .With(Profile.IsFairLaunch ? MarketState.Fair : MarketState.None);
 
     internal FrameHeader FirstHeader(ChainState state) => new(
         Filter, 0, Bytes32.Zero, 0, TimeMs, Profile.DataDifficulty, Bytes32.Zero, Bytes32.Zero, state.StateRoot,

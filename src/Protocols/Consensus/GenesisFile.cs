@@ -15,18 +15,18 @@ public sealed class GenesisException(string message) : Exception(message)
 }
 
 /// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
-/// indexSteps, vdf, pulseSquarings, frameSquarings, joinFrames, level, accountEpoch and firstFilter. Unknown fields
-/// are errors, since a node that ignores one may leave the network.</summary>
+/// indexSteps, vdf, pulseSquarings, frameSquarings, joinFrames, level, launch, accountEpoch and firstFilter. Unknown
+/// fields are errors, since a node that ignores one may leave the network.</summary>
 public static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
     public const int BytesMax = 1024 * 1024;
-    const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
+    const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'", Fair = "fair";
 
     static readonly string[] Fields =
     [
         "format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "level", "accountEpoch",
-        "firstFilter", "vdf", "pulseSquarings", "frameSquarings", "joinFrames", "members",
+        "firstFilter", "vdf", "pulseSquarings", "frameSquarings", "joinFrames", "launch", "members",
     ];
 
     public static string ToJson(Genesis genesis)
@@ -48,6 +48,8 @@ public static class GenesisFile
             WriteTiming(json, genesis.Profile);
             if (genesis.Level > ChainLevel.Initial)
                 json.WriteNumber("level", genesis.Level);
+            if (genesis.Profile.IsFairLaunch)
+                json.WriteString("launch", Fair);
             if (genesis.AccountEpoch > 0)
                 json.WriteNumber("accountEpoch", genesis.AccountEpoch);
             if (genesis.FirstFilter != genesis.Filter)
@@ -95,6 +97,7 @@ public static class GenesisFile
         if (root.TryGetProperty("indexSteps", out _))
             profile = profile with { IndexSteps = Number(root, "indexSteps", FrameLimits.IndexStepsMax) };
         profile = profile.Secure ? WithCalibration(root, profile) : WithVdf(root, profile);
+        profile = profile with { IsFairLaunch = IsFairLaunch(root, level) };
         var filter = Hash(root, "filter");
         if (filter.IsZero)
             throw new GenesisException("filter must not be zero, which is reserved for the master clock");
@@ -158,6 +161,16 @@ public static class GenesisFile
     {
         if (root.TryGetProperty(name, out _))
             throw new GenesisException($"{name} cannot be set with the {profile.Name} profile");
+    }
+
+    static bool IsFairLaunch(JsonElement root, int level)
+    {
+        if (!root.TryGetProperty("launch", out _))
+            return false;
+        if (Text(root, "launch") is var launch && launch != Fair)
+            throw new GenesisException($"launch is '{launch}', but must be '{Fair}' or left out");
+        return level >= ChainLevel.Integrity
+            ? true : throw new GenesisException($"a fair launch needs a level of at least {ChainLevel.Integrity}");
     }
 
     static int Level(JsonElement root)

@@ -43,8 +43,8 @@ public static class FrameLimits
     /// <summary>Members that one frame can pay.</summary>
     public const int RewardedMax = 256;
 
-    /// <summary>Those members, and the pools of deals and of validators.</summary>
-    internal const int PayeesMax = RewardedMax + 2;
+    /// <summary>Those members, and the pools of deals, validators and tickets.</summary>
+    internal const int PayeesMax = RewardedMax + 3;
 
     public const int SyncSelectorsMax = 64;
     public const int SyncFramesMax = 256;

@@ -40,8 +40,21 @@ public sealed record FrameWork(
     /// <summary>Null until consensus opens. From then on, the members' storage and gossip earn nothing.</summary>
     internal SeatWork? Seats { get; init; }
 
+    internal LaunchPhase Launch { get; init; }
+
     /// <summary>The storage that the frame pays for, at any chain level.</summary>
     internal IEnumerable<StorageCredit> PaidStorage => Credits ?? Proofs.Select(StorageCredit.Of);
+}
+
+/// <summary>How far a fair launch has come.</summary>
+enum LaunchPhase
+{
+    /// <summary>The genesis asks for none.</summary>
+    None,
+
+    /// <summary>The market has not opened, so only the members can earn.</summary>
+    Closed,
+    Open,
 }
 
 /// <summary>The committee that a frame pays.</summary>

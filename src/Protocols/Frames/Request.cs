@@ -34,6 +34,7 @@ public enum RequestKind : byte
     RaiseLevel = 25,
     Redeem = 26,
     ReleaseAllowance = 27,
+    Ticket = 29,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

@@ -8,6 +8,9 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="AnchorDifficulty">Of the anchor.</param>
 public readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, uint AnchorDifficulty)
 {
+    /// <summary>One in the fixed-point format of exponents.</summary>
+    internal const int One = 65_536;
+
     const long IdealMilliseconds = 10_000, HalfLifeMilliseconds = 7_200_000;
     const uint Least = 50_000;
 
@@ -17,15 +20,21 @@ public readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, ui
     public uint Next(ulong frame, long time)
     {
         var ideal = (Int128)IdealMilliseconds * ((Int128)frame - AnchorFrame + 1);
-        var exponent = -((time - (Int128)AnchorParentTime - ideal) * 65_536) / HalfLifeMilliseconds;
+        var exponent = -((time - (Int128)AnchorParentTime - ideal) * One) / HalfLifeMilliseconds;
+        return (uint)UInt128.Clamp(Scale(AnchorDifficulty, exponent), Least, uint.MaxValue);
+    }
+
+    /// <summary>value x 2^(exponent / <see cref="One"/>), rounded down; the greatest number from 2^48 times on.
+    /// </summary>
+    internal static UInt128 Scale(ulong value, Int128 exponent)
+    {
         var (shift, part) = ((int)Int128.Clamp(exponent >> 16, -128, 128), (UInt128)(exponent & 0xffff));
         // 2^(part / 65536) by a polynomial of the third degree.
-        var factor = 65_536 + (((195_766_423_245_049 * part) + (971_821_376 * part * part)
+        var factor = One + (((195_766_423_245_049 * part) + (971_821_376 * part * part)
             + (5_127 * part * part * part) + ((UInt128)1 << 47)) >> 48);
-        if (shift > 48)
-            return uint.MaxValue;
-        var value = AnchorDifficulty * factor;
-        value = (shift < 0 ? value >> Math.Min(127, -shift) : value << shift) >> 16;
-        return (uint)UInt128.Clamp(value, Least, uint.MaxValue);
+        if (shift >= 48)
+            return UInt128.MaxValue;
+        var scaled = value * factor;
+        return (shift < 0 ? scaled >> Math.Min(127, -shift) : scaled << shift) >> 16;
     }
 }

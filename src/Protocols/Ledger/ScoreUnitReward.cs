@@ -15,11 +15,12 @@ public sealed class ScoreUnitReward(int slotMilliseconds, ulong emissionDifficul
 
     public FrameReward Reward(FrameWork work)
     {
-        var world = Math.Max(WorldStateBytesMin, work.WorldStateBytes);
+        var isFair = work.Launch != LaunchPhase.None;
+        var world = Math.Max(isFair ? LaunchShares.WorldStateBytesMin : WorldStateBytesMin, work.WorldStateBytes);
         var basis = Emission.Basis(emissionDifficulty, world);
         var emission = Emission.OfFrame(basis, work.Rings, slotMilliseconds);
         var consensus = work.Seats is { } seats ? ValidatorPool.Scores(work.Leader, seats) : WorkScore.Of(work);
-        var scored = DealPool.AddTo(consensus, work.DealBytes);
+        var scored = isFair ? LaunchShares.AddTo(consensus, work, world) : DealPool.AddTo(consensus, work.DealBytes);
         var total = UInt128.Zero;
         foreach (var prover in scored)
             total = checked(total + prover.Score);

@@ -40,7 +40,8 @@ sealed record MarketAnswer(
     public SeatLink? Link => Seats is { Committee.Seats.IsEmpty: false }
         ? new SeatLink(Balance.Certificate, Balance.Header, Seats) : null;
 
-    public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary);
+    public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary)
+    { Selector = Balance.Header.Selector() };
 
     public SeatList ToSeats() => new(Head, Seats?.Summary.Opening ?? Opening.None, Seats?.Committee ?? Committee.None,
         [.. Validators.SelectMany(static range => range.Records)]);

@@ -12,6 +12,13 @@ sealed record MarketHead(ulong Frame, Instant Time, MarketSummary Summary)
     public const ulong RequestFrames = 96;
 
     public MarketTotals Totals => Summary.Totals;
+
+    /// <summary>Zero unless the head is from a <see cref="MarketAnswer"/>.</summary>
+    public Bytes32 Selector { get; init; }
+
+    /// <summary>Null without a fair launch, and until its market opens.</summary>
+    public TicketRound? TicketRound(TicketTerms terms) => Totals.Tickets?.TargetOf(Frame) is { } target
+        ? new TicketRound(new(Frame, Selector), target, Totals.Tickets.PayUnits(terms)) : null;
 }
 
 /// <summary>What an account or holder has on a market. The absence of an escrow, offer or deal is proved.</summary>

@@ -188,15 +188,19 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
     MarketState Pay(ChainDeal deal, DealAccrual pay)
     {
         var (account, holder) = (market.EscrowOf(deal.Account), market.EscrowOf(deal.Holder));
+        // Or the members of a fair launch could prepare deals without a bond, and collect from the first frame on.
+        var forfeit = market.Totals.Tickets is not null && !deal.IsBonded ? pay.EmissionUnits : 0;
+        var emission = pay.EmissionUnits - forfeit;
         var owed = deal.Arrears + terms.Rent(pay.ByteFrames, deal.Price);
         var rent = UInt128.Min(owed, account.Unlocked);
         var since = rent == owed ? 0 : deal.Arrears == 0 ? frame : deal.ArrearsSince;
         holder = holder with
         {
             RentEarned = holder.RentEarned + rent,
-            EmissionEarned = holder.EmissionEarned + pay.EmissionUnits,
+            EmissionEarned = holder.EmissionEarned + emission,
         };
-        var totals = market.Totals with { PoolUnits = checked(market.Totals.PoolUnits - pay.EmissionUnits) };
+        var totals = (market.Totals with { PoolUnits = checked(market.Totals.PoolUnits - emission) })
+            .WithForfeit(forfeit);
         return (market with { Totals = totals }).With(account with { RentPaid = account.RentPaid + rent }).With(holder)
             .With(deal with { Arrears = owed - rent, ArrearsSince = since }, terms);
     }

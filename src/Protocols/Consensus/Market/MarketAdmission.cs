@@ -11,7 +11,7 @@ sealed class MarketAdmission
     const int TrialsMax = 256;
 
     readonly MarketRules _rules;
-    int _trials, _proofs;
+    int _trials, _proofs, _tickets;
 
     /// <summary>Starts the selection for a child of the parent, after the requests that await execution.</summary>
     public MarketAdmission(FrameNode parent, ConsensusProfile profile)
@@ -56,12 +56,16 @@ sealed class MarketAdmission
         RequestResult.KeyUsed => "the signing key has been used before; register a new one",
         RequestResult.UnknownValidator => "the signer is not a validator, has left, or has replaced this key",
         RequestResult.Slashed => "this holder's validator has equivocated, and cannot register again",
+        RequestResult.TicketExpired => "the ticket's checkpoint has expired, or this node does not have it yet",
+        RequestResult.TicketAboveTarget => "the ticket's output does not win at the target of its checkpoint",
         _ => $"the request is not valid ({result})",
     };
 
     /// <summary>The result of a request after those selected so far; null if it must wait for a later frame.</summary>
     public RequestResult? Try(Request request)
     {
+        if (Ticket.IsKindOf(request))
+            return TryTicket(request);
         var isProof = request.Kind == (byte)RequestKind.ProveDeal;
         // Proofs are tried first, and those that wait for finality must leave trials for other requests.
         if (isProof ? _trials >= TrialsMax / 2 || _proofs == MarketTerms.ProofsPerFrameMax : _trials == TrialsMax)
@@ -71,5 +75,17 @@ sealed class MarketAdmission
         if (isProof && result == RequestResult.Applied)
             _proofs++;
         return result == RequestResult.NotFinal ? null : result;
+    }
+
+    /// <summary>A ticket that fails leaves the pool, and has cost its maker far more than the trial. These trials are
+    /// not counted, so that the expired tickets of a burst cannot keep the valid ones waiting.</summary>
+    RequestResult? TryTicket(Request request)
+    {
+        if (_tickets == TicketTerms.PerFrameMax)
+            return null;
+        var result = _rules.Execute(request);
+        if (result == RequestResult.Applied)
+            _tickets++;
+        return result;
     }
 }

@@ -36,11 +36,12 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             _ => true,
         };
 
-    /// <summary>Credits the pool with its share of the frame's reward. This precedes the frame's requests.</summary>
+    /// <summary>Credits the pools with their shares of the frame's reward. This precedes the frame's requests.</summary>
     public void Credit(FrameReward reward)
     {
         if (reward.Provers.FirstOrDefault(static prover => prover.Prover == DealPool.Address) is { } pool)
             Market = Market with { Totals = Market.Totals.WithEmission(pool.Units) };
+        Market = TicketRules.Credit(Market, reward, profile.Tickets);
     }
 
     /// <param name="request">It is signed and well-formed.</param>
@@ -66,6 +67,7 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
             ReplaceKey replace when before.Level >= LevelOf(replace) => Replace(replace, request),
             StorageOffer offer when offer.Holder == signer => Offer(offer, FeeOf(request)),
             MarketVote vote => CountVote(vote.BondPerTiB, ChainHashes.AddressOf(signer)),
+            Ticket ticket => TicketRules.Pay(before, Market, ticket, request.PublicKey, signer, frame, profile.Tickets),
             IValidatorRequest asked => Registry(signer).Execute(asked, FeeOf(request)),
             _ => RequestResult.BadBody,
         };

@@ -129,13 +129,13 @@ public sealed class RequestPool(
         return trial == RequestResult.Applied;
     }
 
-    /// <summary>Shard updates, confirmations of seats and proofs of deals outrank any fee. Other market requests count
-    /// as paying a unit per byte, which is the least fee.</summary>
+    /// <summary>Shard updates, confirmations of seats, proofs of deals and tickets outrank any fee. Other market
+    /// requests count as paying a unit per byte, which is the least fee.</summary>
     UInt128 WorthOf(Request request) => (RequestKind)request.Kind switch
     {
         RequestKind.ShardUpdate when chargesFees => UInt128.MaxValue,
         RequestKind.ConfirmSeats => UInt128.MaxValue,
-        RequestKind.ProveDeal => UInt128.MaxValue - UInt128.One,
+        RequestKind.ProveDeal or RequestKind.Ticket => UInt128.MaxValue - UInt128.One,
         _ when !chargesFees => UInt128.Zero,
         _ when IMarketRequest.IsKind(request.Kind) => (UInt128)(Request.BytesMin + request.Body.Length),
         _ => request.Fee,

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -14,6 +15,9 @@ public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameD
 
 /// <summary>Verify the VDF proof of a frame's seed step. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
 sealed record CheckSeedStep(Bytes32 HeaderHash, SeedStep Step) : FrameDecision;
+
+/// <summary>Verify the VDF proof of a ticket in a frame. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
+sealed record CheckTicket(Bytes32 HeaderHash, Request Ticket) : FrameDecision;
 
 /// <summary>Asks the work pool for the proof bodies of these summaries, fetched from peers if necessary.</summary>
 /// <param name="Attempt">The number of earlier attempts. A retry asks other peers.</param>
@@ -92,6 +96,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         Held,
         Proof,
         SeedStep,
+        Tickets,
         Work,
         /// <summary>A proof body is missing, and no peer asked so far has it.</summary>
         Bodies,
@@ -190,7 +195,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Handles the result of the VDF verification.</summary>
     public void OnProof(Bytes32 headerHash, VdfVerdict verdict, Instant now)
     {
-        if (!_inProgress.TryGetValue(headerHash, out var judged) || judged.Stage is not (Stage.Proof or Stage.SeedStep))
+        if (!_inProgress.TryGetValue(headerHash, out var judged)
+            || judged.Stage is not (Stage.Proof or Stage.SeedStep or Stage.Tickets))
             return;
         if (verdict.IsInvalid)
         {
@@ -205,7 +211,25 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             _decisions.Enqueue(new CheckSeedStep(judged.Key, step));
         }
         else
+            CheckTickets(judged, now);
+    }
+
+    /// <summary>One at a time, and only well-formed ones, so a faulty leader wastes one verification in a frame.
+    /// </summary>
+    void CheckTickets(FrameInValidation judged, Instant now)
+    {
+        var tickets = judged.Frame.Body.Requests.Where(Ticket.IsKindOf).ToArray();
+        if (tickets.Length > TicketTerms.PerFrameMax)
+            Reject(judged, FrameReject.TooLarge);
+        else if (tickets.ElementAtOrDefault(judged.TicketsChecked++) is not { } next)
             CheckWork(judged, now);
+        else if (!TicketRules.IsWellFormed(next, rules.Profile))
+            Reject(judged, FrameReject.BadRequest);
+        else
+        {
+            judged.Stage = Stage.Tickets;
+            _decisions.Enqueue(new CheckTicket(judged.Key, next));
+        }
     }
 
     /// <summary>Handles the result of fetching a frame's proof bodies: valid, invalid or missing.</summary>
@@ -394,6 +418,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         public Stage Stage { get; set; }
 
         public int Holds { get; set; }
+
+        public int TicketsChecked { get; set; }
 
         /// <summary>How often its proof bodies were requested.</summary>
         public int Attempts { get; set; }

@@ -187,6 +187,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     bool HasBodyOfItsKind(Request request, FrameNode parent) => request.Kind == (byte)RequestKind.ShardUpdate
         ? request.Fee == 0 && request.BodyAs<ShardUpdate>() is not null
         : request.Kind == (byte)RequestKind.Reshard ? request.Fee == 0 && request.BodyAs<Reshard>() is not null
+        : Ticket.IsKindOf(request) ? TicketRules.IsWellFormed(request, Profile)
         : IMarketRequest.IsKind(request.Kind) ? MarketRules.IsWellFormed(request, parent.State.Level, _signatures)
         : SeedStep.IsKindOf(request) ? SeedRules.IsDue(request, parent, Profile)
         : LevelFork.IsKindOf(request)
@@ -220,7 +221,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             return FrameReject.TooLarge;
         if (requests.Count(static one => one.Kind == (byte)RequestKind.ProveDeal) > MarketTerms.ProofsPerFrameMax)
             return FrameReject.TooLarge;
-        if (requests.Count(SeedStep.IsKindOf) > 1 || requests.Count(LevelFork.IsKindOf) > 1)
+        if (requests.Count(SeedStep.IsKindOf) > 1 || requests.Count(LevelFork.IsKindOf) > 1
+            || requests.Count(Ticket.IsKindOf) > TicketTerms.PerFrameMax)
             return FrameReject.TooLarge;
         Bytes32? last = null;
         foreach (var request in requests)
@@ -295,6 +297,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             Mesh = mesh.Medians,
             Shards = parent.State.Shards.Count,
             DealBytes = parent.State.Market.Totals.PaidBytes,
+            Launch = parent.State.Market.Totals.Launch,
             Seats = parent.State.Validators.Committee.WorkOf(header.Prover),
             Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };

@@ -12,7 +12,7 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
     public const int BytesMin = Bytes32.Length + (8 * 16) + (2 * 4) + (2 * 8);
 
     /// <summary>Set in the encoded <see cref="DealCount"/> for the optional parts that end the record.</summary>
-    const uint CertificateFlag = 1u << 31, VouchersFlag = 1u << 30;
+    const uint CertificateFlag = 1u << 31, VouchersFlag = 1u << 30, TicketsFlag = 1u << 29;
 
     static readonly TaggedHash Tag = new("qa/market/escrow");
 
@@ -53,9 +53,11 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
 
     public EscrowVouchers Vouchers { get; init; }
 
+    public EscrowTickets Tickets { get; init; } = EscrowTickets.None;
+
     /// <summary>Without the bond.</summary>
     public UInt128 Balance
-        => Funded + RentEarned + EmissionEarned + Vouchers.Earned
+        => Funded + RentEarned + EmissionEarned + Vouchers.Earned + Tickets.Units
             - RentPaid - Vouchers.Paid - FeesPaid - Withdrawn - Bond;
 
     /// <summary>What rent and fees can take.</summary>
@@ -78,13 +80,15 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         writer.U128(Bond);
         writer.U128(Reserved);
         writer.U32((uint)DealCount | (Certificate is null ? 0 : CertificateFlag)
-            | (Vouchers == default ? 0 : VouchersFlag));
+            | (Vouchers == default ? 0 : VouchersFlag) | (Tickets.Count == 0 ? 0 : TicketsFlag));
         writer.U32(Epoch);
         writer.U64(BondedBytes);
         writer.U64(BondUnlocksAt);
         Certificate?.Write(writer);
         if (Vouchers != default)
             Vouchers.Write(writer);
+        if (Tickets.Count > 0)
+            Tickets.Write(writer);
     }
 
     public static Escrow Read(ref CanonicalReader reader) => new(reader.B32())
@@ -103,12 +107,13 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
         BondUnlocksAt = reader.U64(),
         Certificate = (flags & CertificateFlag) != 0 ? KeyCertificate.Read(ref reader) : null,
         Vouchers = (flags & VouchersFlag) != 0 ? EscrowVouchers.Read(ref reader) : default,
+        Tickets = (flags & TicketsFlag) != 0 ? EscrowTickets.Read(ref reader) : EscrowTickets.None,
     };
 
     static int ReadDealCount(ref CanonicalReader reader, out uint flags)
     {
         var encoded = reader.U32();
-        flags = encoded & (CertificateFlag | VouchersFlag);
+        flags = encoded & (CertificateFlag | VouchersFlag | TicketsFlag);
         var count = (int)(encoded - flags);
         if (count > MarketTerms.DealsPerAccountMax)
             reader.Fail();

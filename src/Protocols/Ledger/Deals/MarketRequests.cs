@@ -16,7 +16,7 @@ interface IMarketRequest : IRequestBody
 
     static bool IsKind(byte kind)
         => (RequestKind)kind is (>= RequestKind.SetDeal and <= RequestKind.ConfirmSeats) or RequestKind.ReplaceKey
-            or RequestKind.Redeem or RequestKind.ReleaseAllowance;
+            or RequestKind.Redeem or RequestKind.ReleaseAllowance or RequestKind.Ticket;
 
     /// <summary>Decodes the body; null for another kind or a malformed request.</summary>
     static IMarketRequest? Of(Request request)
@@ -40,6 +40,7 @@ interface IMarketRequest : IRequestBody
             RequestKind.ReplaceKey => request.BodyAs<ReplaceKey>(),
             RequestKind.Redeem => request.BodyAs<Redeem>(),
             RequestKind.ReleaseAllowance => request.BodyAs<ReleaseAllowance>(),
+            RequestKind.Ticket => request.BodyAs<Ticket>(),
             _ => null,
         };
     }

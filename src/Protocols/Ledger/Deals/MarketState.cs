@@ -10,6 +10,9 @@ sealed record MarketState : ICanonical<MarketState>
 {
     public static MarketState None { get; } = new();
 
+    /// <summary>At the genesis of a fair launch.</summary>
+    public static MarketState Fair { get; } = new() { Totals = new() { Tickets = new() } };
+
     public MarketTotals Totals { get; init; } = new();
 
     /// <summary>By <see cref="ChainDeal.Key"/>.</summary>
@@ -27,8 +30,8 @@ sealed record MarketState : ICanonical<MarketState>
 
     public bool IsOpen => Totals.IsOpen;
 
-    /// <summary>Whether no market request has ever been applied.</summary>
-    public bool IsEmpty => Escrows.Count == 0 && Totals.Votes.Count == 0 && !IsOpen;
+    /// <summary>Whether it equals <see cref="None"/>: no market request has ever been applied.</summary>
+    public bool IsEmpty => Escrows.Count == 0 && Totals is { Votes.Count: 0, IsOpen: false, Tickets: null };
 
     public MarketSummary Summary => new(Totals, Deals.Root, Escrows.Root, Offers.Root);
 

@@ -6,6 +6,9 @@ namespace QuilActors.Protocols.Ledger.Deals;
 /// <summary>The part of a market's state that is not in its maps.</summary>
 sealed record MarketTotals : ICanonical<MarketTotals>
 {
+    /// <summary>Stands where the number of votes does, if <see cref="Tickets"/> precedes them.</summary>
+    const uint TicketsMark = uint.MaxValue;
+
     /// <summary>In units; zero while the market is closed.</summary>
     public ulong BondPerTiB { get; init; }
 
@@ -19,13 +22,18 @@ sealed record MarketTotals : ICanonical<MarketTotals>
     /// <summary>What the pool has earned, and has neither paid nor burned.</summary>
     public UInt128 PoolUnits { get; init; }
 
-    /// <summary>Emission that was forfeited.</summary>
+    /// <summary>Emission that was forfeited, or that no ticket has collected.</summary>
     public UInt128 BurnedUnits { get; init; }
 
     /// <summary>The votes to open the market, by ascending address.</summary>
     public IReadOnlyList<(Bytes32 Member, ulong BondPerTiB)> Votes { get; init; } = [];
 
+    /// <summary>Null unless the genesis asks for a fair launch.</summary>
+    public TicketPool? Tickets { get; init; }
+
     public bool IsOpen => BondPerTiB > 0;
+
+    public LaunchPhase Launch => Tickets is null ? LaunchPhase.None : IsOpen ? LaunchPhase.Open : LaunchPhase.Closed;
 
     public MarketTotals WithEmission(UInt128 units) => PaidBytes == 0
         ? this with { BurnedUnits = BurnedUnits + units }
@@ -41,6 +49,11 @@ sealed record MarketTotals : ICanonical<MarketTotals>
         writer.U128(PoolIndex);
         writer.U128(PoolUnits);
         writer.U128(BurnedUnits);
+        if (Tickets is not null)
+        {
+            writer.U32(TicketsMark);
+            Tickets.Write(writer);
+        }
         writer.Count(Votes.Count);
         foreach (var (member, bond) in Votes)
         {
@@ -56,8 +69,18 @@ sealed record MarketTotals : ICanonical<MarketTotals>
         PoolIndex = reader.U128(),
         PoolUnits = reader.U128(),
         BurnedUnits = reader.U128(),
+        Tickets = ReadTickets(ref reader),
         Votes = reader.List(FrameLimits.RewardedMax, Bytes32.Length + 8, static (ref r) => (r.B32(), r.U64())),
     };
+
+    static TicketPool? ReadTickets(ref CanonicalReader reader)
+    {
+        var ahead = reader;
+        if (ahead.U32() != TicketsMark)
+            return null;
+        reader = ahead;
+        return TicketPool.Read(ref reader);
+    }
 }
 
 /// <summary>What a market's root commits to. A light client verifies records against these roots.</summary>
