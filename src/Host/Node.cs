@@ -222,6 +222,7 @@ public sealed class Node : IAsyncDisposable
             {
                 Identity = identity,
                 Version = Version(),
+                Chain = genesis.Chain,
                 VdfPath = vdf.Note,
                 Names = home.Names,
                 PeerNames = home.PeerNames,

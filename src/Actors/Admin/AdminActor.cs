@@ -264,6 +264,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             PeerId = identity.PeerId.ToString(),
             Version = _settings.Version,
             Address = identity.Address,
+            ChainAddress = _views.ChainAddressOf(identity.Address),
             Phase = _chain is null ? NodePhase.Starting
                 : _degraded.Count > 0 ? NodePhase.Degraded
                 : AdminViews.PhaseOf(_chain.Phase),

@@ -6,6 +6,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -19,6 +20,10 @@ public sealed class AdminViews(AdminSettings settings)
     public MeshViews Mesh { get; } = new(settings);
 
     public ConsensusViews Consensus => new(this);
+
+    internal ChainId Chain => settings.Chain;
+
+    internal string ChainAddressOf(Bytes32 address) => CoinAddress.Format(address, Chain);
 
     public string NameOf(Bytes32 address)
         => address == settings.Identity.Address
@@ -98,6 +103,7 @@ public sealed class AdminViews(AdminSettings settings)
             Name = NameOf(address),
             PeerId = peer.ToString(),
             Address = address,
+            ChainAddress = ChainAddressOf(address),
             PublicKey = publicKey,
         };
     }

@@ -7,6 +7,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -89,6 +90,9 @@ sealed class UpgradeActor : ReceiveActor
             return new UpgradeRefusal("consensus is open, so the seats decide the level",
                 "run `quil market upgrade` at each founder and validator");
         }
+        if (without.Select(text => CoinAddress.ChainFault(text, _ports.Genesis.Chain))
+            .FirstOrDefault(static one => one is not null) is { } fault)
+            return new UpgradeRefusal(fault, "`quil upgrade` lists the members", IsUnknownMember: true);
         if (UpgradeCheck.Refusal(view, _ports.Identity.Address, without) is { } refusal)
             return refusal;
         await _consensus.Ask<MemberStanding>(new VoteForLevel(view.Highest), AskTimeout);

@@ -116,6 +116,8 @@ sealed class Removals(ActorSystem system, NodePorts ports, NodeActors actors)
     {
         if (survey.Names.TryGetValue(name, out var named))
             return named;
+        if (CoinAddress.ChainFault(name, ChainId.Of(survey.Standing.Filter)) is { } fault)
+            throw new Refusal(JoinCalls.NotFound, fault);
         var isId = CoinAddress.TryParse(name, out var id, out _);
         var matches = survey.Standing.Members.Select(static one => one.Member)
             .Where(one => isId ? one.Address == id || one.PublicKey == id : one.Address.ToShortString() == name);

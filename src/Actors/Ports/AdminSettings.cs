@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Admin;
@@ -6,6 +7,9 @@ namespace QuilActors.Actors.Admin;
 public sealed record AdminSettings
 {
     public required NodeIdentity Identity { get; init; }
+
+    /// <summary>That of the node's own network.</summary>
+    internal ChainId Chain { get; init; }
 
     /// <summary>The build version.</summary>
     public required string Version { get; init; }

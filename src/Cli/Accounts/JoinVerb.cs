@@ -37,7 +37,7 @@ static class JoinVerb
             ? Units.Count(view.TermSeconds / 86_400, "day") : Units.Count(view.TermSeconds / 60, "minute");
         yield return ("market", $"{view.Filter.ToShortString()} (experimental), "
             + (view.AsOf is { } time ? $"as of {printer.Time(time)}" : "not read yet"));
-        yield return ("pay to", view.Address);
+        yield return ("pay to", view.ChainAddress);
         yield return ("budget", $"{Units.FineQuil(view.BudgetUnits)} per {term}");
         if (view.AsOf is not null)
         {

@@ -122,7 +122,8 @@ sealed class HolderInitCommand(CliContext context)
 
     void ExplainOffer(ParseResult parsed, HolderFiles files, MarketFile market)
     {
-        var address = CoinAddress.Format(ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)));
+        var address = CoinAddress.Format(
+            ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)), market.Genesis.Chain);
         context.Say(parsed, $"once it runs, `quil holder status` shows the bond to send to {address}");
         context.Say(parsed, $"back up {files.Layout.KeyFile}: it owns the bond and the earnings");
         var rule = OfferAddresses.Of(market);

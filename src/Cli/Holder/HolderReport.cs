@@ -59,6 +59,7 @@ static class HolderReport
     static IEnumerable<(string, string)> Lines(HolderMarketView market)
     {
         yield return ("market", $"(experimental) {HolderViews.Describe(market)}");
+        yield return ("coin address", market.ShownAddress);
         if (market.OfferedBytes > 0)
         {
             yield return ("offer", $"{Units.Bytes(market.OfferedBytes)} at {Units.Quil(market.PriceUnits)} per TiB and "

@@ -132,7 +132,8 @@ static class ValidatorCommand
         yield return ("validator", $"{view.State} (experimental): {SeatViews.Describe(view.State)}");
         if (view.Record is { } record)
         {
-            yield return ("owner", $"{record.Owner}");
+            yield return ("owner", record.ChainAddress ?? $"{record.Owner}");
+            yield return ("in hex", $"{record.Owner}");
             yield return ("signing key", $"{record.Key}");
             yield return ("address", string.Join(' ', record.Addresses));
             yield return ("seats", record.Draws > 0 ? $"{record.Seats}, and {record.Draws} drawn" : $"{record.Seats}");

@@ -11,7 +11,7 @@ static class NodeCommand
         {
             var status = await admin.CallAsync(NodeRoutes.GetStatus, cancel);
             print.One(status, AdminJson.Default.NodeStatus, ("name", status.Name), ("peer id", status.PeerId),
-                ("address", status.ChecksumAddress), ("in hex", status.Address.ToString()),
+                ("address", status.ShownAddress), ("in hex", status.Address.ToString()),
                 ("version", status.Version));
         });
 

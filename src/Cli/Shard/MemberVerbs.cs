@@ -1,3 +1,4 @@
+using QuilActors.Cli.Token;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
@@ -21,7 +22,7 @@ static class MemberVerbs
                 new("LEADS", m => m.Position is { } place ? place == 0 ? "next" : $"in {place}" : "-"),
                 new("SENIORITY", m => m.Seniority.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("SILENT", m => m.Silence == 0 ? "-" : Units.Count((int)m.Silence, "vote"), Right: true),
-                new("ADDRESS", m => m.ChecksumAddress, WideOnly: true),
+                new("ADDRESS", m => m.ShownAddress, WideOnly: true),
                 new("KEY", m => m.PublicKey.ToString(), WideOnly: true));
         });
 
@@ -45,11 +46,12 @@ static class MemberVerbs
         return Verb.Ask(context, "admit", what, async (parsed, admin, print, cancel) =>
         {
             var text = parsed.GetValue(who)!.Trim();
-            if (!CoinAddress.TryParse(text, out var id, out var fault))
+            if (!CoinAddress.TryParse(text, out _, out var fault))
             {
                 throw new CliException(
                     ExitCode.Usage, "BadId", $"'{text}' is not a valid key or address", fault);
             }
+            var id = await AddressInput.OnOwnChainAsync(admin, text, cancel);
             var members = await admin.CallAsync(MemberRoutes.Admit, new AdmitRequest(id), cancel);
             if (print.IsTable)
                 context.Say(parsed, members.AreInvitationsSuspended
@@ -68,7 +70,9 @@ static class MemberVerbs
         return Verb.Ask(context, "revoke", what, async (parsed, admin, print, cancel) =>
         {
             var name = parsed.GetValue(node)!.Trim();
-            var members = await admin.CallAsync(MemberRoutes.Revoke.With(MemberRoutes.Node, name), cancel);
+            var id = CoinAddress.ChainOf(name) is null ? name
+                : $"{await AddressInput.OnOwnChainAsync(admin, name, cancel)}";
+            var members = await admin.CallAsync(MemberRoutes.Revoke.With(MemberRoutes.Node, id), cancel);
             if (!print.IsTable)
             {
                 print.One(members, AdminJson.Default.MembersView);
@@ -98,7 +102,8 @@ static class MemberVerbs
             var members = await admin.CallAsync(MemberRoutes.List, cancel);
             Bytes32[] keys = [.. parsed.GetValue(who)!.Select(text => members.Items.FirstOrDefault(
                 one => one.State == nameof(MemberState.Active) && text.Trim() is var name && name.Length > 0
-                    && (one.Name == name || CoinAddress.TryParse(name, out var id, out var _)
+                    && (one.Name == name || CoinAddress.TryParse(name, out var _, out var _)
+                        && AddressInput.Parse(name, ChainId.Of(members.Filter)) is var id
                         && (one.Address == id || one.PublicKey == id)))?.PublicKey
                 ?? throw new CliException(ExitCode.NotFound, "NoMember", $"'{text}' is not an active member",
                     "see `quil shard members`"))];

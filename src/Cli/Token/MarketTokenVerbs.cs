@@ -1,5 +1,4 @@
 using System.CommandLine.Invocation;
-using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Token;
 
@@ -47,8 +46,9 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
 
     public async Task ClaimAsync() => Print(await FollowAsync(await admin.CallAsync(MarketRoutes.Claim, cancel)));
 
-    public async Task TransferAsync(TransferRequest request)
+    public async Task TransferAsync(string to, UInt128 units)
     {
+        var request = new TransferRequest(await AddressInput.OnMarketAsync(admin, to, cancel), units);
         for (var count = 0; count < StepsMax; count++)
         {
             var step = await admin.CallAsync(MarketRoutes.Transfer, request, cancel);
@@ -106,7 +106,7 @@ sealed class MarketTokenVerbs(CliContext context, ParseResult parsed, AdminClien
     Task<MarketBalanceView> ReadAsync() => admin.CallAsync(MarketRoutes.GetBalance, cancel);
 
     void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
-        ("address", CoinAddress.Format(view.Address)),
+        ("address", view.ShownAddress),
         ("coins", $"{Units.FineQuil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"),
         ("escrow", Units.FineQuil(view.EscrowUnits)),
         ("to claim", Units.FineQuil(view.ClaimableUnits)),

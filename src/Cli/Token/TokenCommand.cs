@@ -22,10 +22,10 @@ static class TokenCommand
         var verb = Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
             cancel) =>
         {
-            var view = await admin.CallAsync(
-                TokenRoutes.GetBalance.With(TokenRoutes.Address, parsed.GetValue(whose)), cancel);
+            var owner = await OwnerAsync(admin, parsed.GetValue(whose), cancel);
+            var view = await admin.CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, owner), cancel);
             print.One(view, AdminJson.Default.BalanceView,
-                ("address", view.ChecksumAddress),
+                ("address", view.ShownAddress),
                 ("in hex", view.Address.ToString()),
                 ("balance", $"{Units.Quil(view.Units)}  ({Units.Count(view.Coins, "coin")})"),
                 ("to claim", view.ClaimableUnits is { } units ? Units.Quil(units) : "-"),
@@ -40,8 +40,8 @@ static class TokenCommand
         var whose = AddressArgument();
         return Verb.Ask(context, "coins", "List coins, largest first", async (parsed, admin, print, cancel)
             => print.List(
-                (await admin.CallAsync(
-                    TokenRoutes.ListCoins.With(TokenRoutes.Address, parsed.GetValue(whose)), cancel)).Items,
+                (await admin.CallAsync(TokenRoutes.ListCoins.With(
+                    TokenRoutes.Address, await OwnerAsync(admin, parsed.GetValue(whose), cancel)), cancel)).Items,
                 AdminJson.Default.CoinView,
                 new("COIN", coin => coin.Id.ToString()),
                 new("AMOUNT", coin => Units.Quil(coin.Units), Right: true),
@@ -57,7 +57,8 @@ static class TokenCommand
         var verb = OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (
             parsed, admin, cancel) =>
         {
-            var (payee, units) = (Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!));
+            var payee = await AddressInput.OnOwnChainAsync(admin, parsed.GetValue(to)!, cancel);
+            var units = Amount(parsed.GetValue(amount)!);
             if (context.IsInteractive && !parsed.GetValue(yes)
                 && await admin.CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{payee}"), cancel)
                     is { IsKnown: false } unknown)
@@ -65,12 +66,12 @@ static class TokenCommand
             return await admin.CallAsync(TokenRoutes.Transfer, new TransferRequest(payee, units), cancel);
         }, to, amount, yes);
         return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.TransferAsync(
-            new TransferRequest(Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!))));
+            parsed.GetValue(to)!, Amount(parsed.GetValue(amount)!)));
     }
 
     static async Task ConfirmAsync(CliContext context, BalanceView payee, string amount, CancellationToken cancel)
     {
-        context.Complain($"The chain has no record of this address:\n  {payee.ChecksumAddress}\n  {payee.Address}");
+        context.Complain($"The chain has no record of this address:\n  {payee.ShownAddress}\n  {payee.Address}");
         if (payee.Warning is not null)
             context.Complain("This node may be behind; see `quil status`.");
         if (!await context.AgreesAsync($"Coins sent to a wrong address are lost. Send {amount} QUIL?", cancel))
@@ -112,8 +113,8 @@ static class TokenCommand
         => OrderVerbs.Placing(context, name, description,
             (parsed, admin, cancel) => admin.CallAsync(route, request(parsed), cancel), parameters);
 
-    static Bytes32 Address(string text) => CoinAddress.TryParse(text, out var address, out var fault) ? address
-        : throw new CliException(ExitCode.Usage, "BadId", fault, "copy it from `quil token balance` of its owner");
+    static async Task<string?> OwnerAsync(AdminClient admin, string? text, CancellationToken cancel)
+        => string.IsNullOrEmpty(text) ? null : $"{await AddressInput.OnOwnChainAsync(admin, text, cancel)}";
 
     static Bytes32 Id(string text, string what) => Bytes32.TryParse(text.Trim(), out var id) ? id
         : throw new CliException(ExitCode.Usage, "BadId", $"'{text}' is not a valid {what} id", "use 64 hex digits");

@@ -23,10 +23,11 @@ static class VerifiedBalance
         return Verb.Ask(context, "verify", "Prove a minimum balance, trusting only the genesis", async (
             parsed, admin, print, cancel) =>
         {
-            if (!CoinAddress.TryParse(parsed.GetValue(owner)!, out var address, out var wrong))
+            if (!CoinAddress.TryParse(parsed.GetValue(owner)!, out _, out var wrong))
                 throw new CliException(ExitCode.Usage, "Usage", wrong, null);
             var genesis = GenesisSetup.Read(parsed.GetValue(file)
                 ?? Path.Combine(context.HomeOf(parsed), "genesis.json"));
+            var address = AddressInput.Parse(parsed.GetValue(owner)!, genesis.Chain);
             var view = await admin.CallAsync(TokenRoutes.GetProof.With(TokenRoutes.Address, $"{address}"), cancel);
             var trail = VoterTrail.None;
             if (!Canonical.TryRead<LightBalance>(view.Proof, out var light)
@@ -36,9 +37,11 @@ static class VerifiedBalance
                 genesis, SignatureScheme.Ed25519, address, header => IsProved(genesis, header), trail) is { } fault)
                 throw Unproved(fault);
             var units = light.Coins.Aggregate(UInt128.Zero, static (sum, proved) => checked(sum + proved.Coin.Amount));
-            print.One(new LightBalanceView(address, units, light.Coins.Count, light.Header.Number),
+            var shown = CoinAddress.Format(address, genesis.Chain);
+            print.One(
+                new LightBalanceView(address, units, light.Coins.Count, light.Header.Number) { ChainAddress = shown },
                 AdminJson.Default.LightBalanceView,
-                ("address", CoinAddress.Format(address)),
+                ("address", shown),
                 ("balance", $"{Units.Quil(units)}  ({Units.Count(light.Coins.Count, "coin")})"),
                 ("frame", $"{light.Header.Number}, final"));
         }, owner, file);

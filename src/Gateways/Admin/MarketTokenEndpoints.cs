@@ -40,7 +40,7 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
 
     async Task<MarketStepView> TransferAsync(HttpContext http)
     {
-        var asked = await MarketRoutes.Transfer.ReadAsync(http);
+        var asked = await MarketRoutes.Transfer.ReadAsync(http, (await find()).Client.Genesis.Chain);
         if (asked is not { To: { } to, Units: { } units } || units == 0)
             throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
         return await StepAsync(payment => payment.Next(to, units),
@@ -85,7 +85,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
         return new MarketBalanceView(escrow.Owner, position.Head.Frame,
             [.. position.Coins.Select(static coin => coin.Id)], payment.CoinUnits, escrow.Balance,
             payment.ClaimableUnits, escrow.Bond, escrow.Funded, escrow.Withdrawn, escrow.RentPaid, escrow.RentEarned,
-            escrow.Vouchers.Paid, escrow.Vouchers.Earned, escrow.FeesPaid);
+            escrow.Vouchers.Paid, escrow.Vouchers.Earned, escrow.FeesPaid)
+        { ChainAddress = CoinAddress.Format(escrow.Owner, position.Head.Chain) };
     }
 
     static AdminException Unavailable(string failure)

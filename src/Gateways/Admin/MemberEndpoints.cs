@@ -29,7 +29,7 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
 
     async Task<MembersView> AdmitAsync(HttpContext http)
     {
-        var asked = await MemberRoutes.Admit.ReadAsync(http);
+        var asked = await MemberRoutes.Admit.ReadAsync(http, context.Views.Chain);
         if (asked?.Who is not { } who)
             throw AdminException.BadRequest("'who' must be an address, or a public key of 64 hex digits");
         var known = await AskAsync(GetMembers.Instance);
@@ -44,6 +44,8 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
     async Task<MembersView> RevokeAsync(HttpContext http)
     {
         var (node, known) = (http.PathValue(MemberRoutes.Node), await AskAsync(GetMembers.Instance));
+        if (CoinAddress.ChainFault(node, context.Views.Chain) is { } fault)
+            throw AdminException.BadRequest(fault);
         var isId = CoinAddress.TryParse(node, out var id, out _);
         var keys = context.Views.MembersOf(known).Items
             .Where(one => isId ? one.Address == id || one.PublicKey == id : one.Name == node)

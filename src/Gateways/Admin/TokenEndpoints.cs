@@ -40,6 +40,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         return new BalanceView
         {
             Address = address,
+            ChainAddress = context.Views.ChainAddressOf(address),
             Units = list.Items.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount)),
             Coins = list.Items.Count,
             ClaimableUnits = address != Own ? null : confirmed > list.Claimed ? confirmed - list.Claimed : 0,
@@ -149,12 +150,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
             Description = order.Description,
         };
 
-    static Bytes32? AddressIn(HttpContext http)
-    {
-        var text = http.Text(TokenRoutes.Address);
-        return text.Length == 0 ? null : CoinAddress.TryParse(text, out var address, out var fault) ? address
-            : throw AdminException.BadRequest(fault);
-    }
+    Bytes32? AddressIn(HttpContext http) => http.Address(TokenRoutes.Address, context.Views.Chain);
 
     async Task<(Bytes32 Address, CoinList List)> ListAsync(HttpContext http)
     {
@@ -163,8 +159,8 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         return list.ExecutedUpTo is null ? throw Starting() : (address, list);
     }
 
-    static async Task<T> ReadAsync<T>(HttpContext http, AdminRoute<T, OrderView> route) where T : class
-        => await route.ReadAsync(http)
+    async Task<T> ReadAsync<T>(HttpContext http, AdminRoute<T, OrderView> route) where T : class
+        => await route.ReadAsync(http, context.Views.Chain)
             ?? throw AdminException.BadRequest($"the body is not a valid {typeof(T).Name}; see docs/openapi.json");
 
     static AdminException Starting()

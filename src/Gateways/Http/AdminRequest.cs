@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Http;
@@ -10,16 +11,20 @@ static class AdminRequest
 {
     /// <summary>Deserializes the body; null if it is not valid JSON of the declared type.</summary>
     /// <exception cref="AdminException">It is larger than the route allows.</exception>
-    public static Task<T?> ReadAsync<T, TResponse>(this AdminRoute<T, TResponse> route, HttpContext http)
+    /// <param name="chain">If set, a body with an address of another chain is refused.</param>
+    public static Task<T?> ReadAsync<T, TResponse>(
+        this AdminRoute<T, TResponse> route, HttpContext http, ChainId? chain = null)
         where T : class
     {
         var bytesMax = (int)Math.Min(route.RequestBytesMax, http.Request.ContentLength ?? long.MaxValue);
-        return ReadJsonAsync(http.Request.Body, route.Request, bytesMax, http.RequestAborted, AuditedRequest.Of(http));
+        return ReadJsonAsync(
+            http.Request.Body, route.Request, bytesMax, http.RequestAborted, AuditedRequest.Of(http), chain);
     }
 
     /// <inheritdoc cref="ReadAsync"/>
     public static async Task<T?> ReadJsonAsync<T>(
-        Stream json, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancel, AuditedRequest? audit = null)
+        Stream json, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancel, AuditedRequest? audit = null,
+        ChainId? chain = null)
         where T : class
     {
         var body = new byte[bytesMax + 1];
@@ -29,13 +34,16 @@ static class AdminRequest
         audit?.Input = body.AsMemory(0, length);
         try
         {
+            if (chain is { } own)
+                RequireChain(body.AsSpan(0, length), own);
             return JsonSerializer.Deserialize(body.AsSpan(0, length), type);
         }
         catch (BadAddressException bad)
         {
             throw AdminException.BadRequest(bad.Message);
         }
-        catch (JsonException)
+        // The second is thrown for text that is not valid Unicode.
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return null;
         }
@@ -85,6 +93,24 @@ static class AdminRequest
             : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
                 ? new Instant(time.UtcTicks)
                 : throw AdminException.BadRequest($"{parameter.Name} must be a time like 2026-03-01T12:00:00Z");
+
+    /// <summary>Null if the parameter is absent or empty.</summary>
+    /// <exception cref="AdminException">It is not an address of this chain.</exception>
+    public static Bytes32? Address(this HttpContext http, RouteParameter parameter, ChainId chain)
+        => http.OptionalText(parameter) is not { } text ? null
+            : CoinAddress.TryParse(text, chain, out var address, out var fault) ? address
+            : throw AdminException.BadRequest(fault);
+
+    /// <summary>The requests' records keep only the 32 bytes of an address, so its chain is checked in the text.
+    /// </summary>
+    static void RequireChain(ReadOnlySpan<byte> json, ChainId chain)
+    {
+        for (var reader = new Utf8JsonReader(json); reader.Read();)
+        {
+            if (reader.TokenType == JsonTokenType.String && CoinAddress.ChainFault(reader.GetString()!, chain) is { } why)
+                throw AdminException.BadRequest(why);
+        }
+    }
 
     static AdminException Missing(RouteParameter parameter)
         => AdminException.BadRequest($"the query parameter '{parameter.Name}' is required");

@@ -21,6 +21,11 @@ static class OfferStates
 /// <param name="Frame">The newest final frame that the holder has read; 0 if none.</param>
 sealed record HolderMarketView(string State, string Address, ulong Frame)
 {
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
+    internal string ShownAddress => ChainAddress ?? Address;
+
     /// <summary>Why the chain could not be read, or refused the offer.</summary>
     public string? Problem { get; init; }
 

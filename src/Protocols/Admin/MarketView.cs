@@ -73,7 +73,13 @@ sealed record MarketFileView(string Text);
 sealed record MarketBalanceView(
     Bytes32 Address, ulong Frame, IReadOnlyList<Bytes32> Coins, UInt128 CoinUnits, UInt128 EscrowUnits,
     UInt128 ClaimableUnits, UInt128 BondUnits, UInt128 FundedUnits, UInt128 WithdrawnUnits, UInt128 RentPaidUnits,
-    UInt128 RentEarnedUnits, UInt128 VouchersPaidUnits, UInt128 VouchersEarnedUnits, UInt128 FeeUnits);
+    UInt128 RentEarnedUnits, UInt128 VouchersPaidUnits, UInt128 VouchersEarnedUnits, UInt128 FeeUnits)
+{
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
+    internal string ShownAddress => ChainAddress ?? Ledger.CoinAddress.Format(Address);
+}
 
 /// <summary>A submitted step of a payment. It is final once its coin is spent, or the withdrawn total has changed.
 /// </summary>

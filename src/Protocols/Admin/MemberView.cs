@@ -51,8 +51,13 @@ public sealed record MemberView
 
     public Bytes32 Address { get; init; }
 
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
     public string ChecksumAddress => CoinAddress.Format(Address);
+
+    internal string ShownAddress => ChainAddress ?? ChecksumAddress;
 
     public Bytes32 PublicKey { get; init; }
 

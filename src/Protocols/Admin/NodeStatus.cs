@@ -39,8 +39,13 @@ public sealed record NodeStatus
     /// <summary>Consensus address: H_qa/addr of the public key.</summary>
     public Bytes32 Address { get; init; }
 
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
     public string ChecksumAddress => CoinAddress.Format(Address);
+
+    internal string ShownAddress => ChainAddress ?? ChecksumAddress;
 
     public required string Version { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
@@ -10,6 +11,10 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="TermSeconds">The length of a term.</param>
 sealed record PurchaseView(Bytes32 Filter, string Address, UInt128 BudgetUnits, long TermSeconds)
 {
+    /// <summary>The address with the market's id, which is the one to give to payers.</summary>
+    public string ChainAddress => CoinAddress.TryParse(Address, out var owner, out _)
+        ? CoinAddress.Format(owner, ChainId.Of(Filter)) : Address;
+
     /// <summary>The time of the final frame that the figures are from; null if the market was not read yet.</summary>
     public Instant? AsOf { get; init; }
 

@@ -49,7 +49,11 @@ sealed record SeatLevelView(
 sealed record ValidatorView(
     Bytes32 Owner, Bytes32 Key, IReadOnlyList<string> Addresses, int Seats, int Draws, UInt128 BondUnits,
     ulong ProvedBytes, UInt128 PowerUnits, ulong LockedUntil, UInt128 SlashedUnits, ulong MissedVotes,
-    ValidatorPayView Votes, ValidatorPayView Frames);
+    ValidatorPayView Votes, ValidatorPayView Frames)
+{
+    /// <summary>The owner's address with its chain's id; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+}
 
 /// <summary>The pay for votes or frames: their score times the mean unit reward.</summary>
 sealed record ValidatorPayView(ulong Count, double Score, UInt128 Units);

@@ -9,8 +9,13 @@ public sealed record BalanceView
 {
     public Bytes32 Address { get; init; }
 
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
     public string ChecksumAddress => CoinAddress.Format(Address);
+
+    internal string ShownAddress => ChainAddress ?? ChecksumAddress;
 
     /// <summary>Sum of the coins.</summary>
     public UInt128 Units { get; init; }
@@ -46,8 +51,13 @@ public sealed record LightView(byte[] Proof, byte[]? Trail = null);
 /// <param name="Frame">The final frame that has them.</param>
 public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
 {
+    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    public string? ChainAddress { get; init; }
+
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
     public string ChecksumAddress => CoinAddress.Format(Address);
+
+    internal string ShownAddress => ChainAddress ?? ChecksumAddress;
 }
 
 /// <summary>An item of <c>GET /api/v1/token/coins</c>, the largest first.</summary>
@@ -55,7 +65,7 @@ public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins,
 public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 
 /// <summary>Body of <c>POST /api/v1/token/transfer</c>.</summary>
-/// <param name="To">Consensus address, with a checksum or in hex.</param>
+/// <param name="To">The payee's address: with this chain's id, with a checksum only, or in hex.</param>
 /// <param name="Units">The amount in units.</param>
 public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units);
 

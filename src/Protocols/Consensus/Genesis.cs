@@ -79,6 +79,8 @@ public sealed record Genesis(
     /// <summary>First 16 hex digits of the filter, as in topic and actor names.</summary>
     public string ShortFilter => Filter.ToString()[..16];
 
+    internal ChainId Chain => ChainId.Of(Filter);
+
     /// <summary>The members at frame 0.</summary>
     public ProverRing Ring() => _memo.Ring ??= MakeRing();
 

@@ -24,7 +24,8 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
     public LevelStanding Level { get; init; } = LevelStanding.Unknown;
 
     /// <summary>With the records of the validators that have a seat or have won one.</summary>
-    public SeatList Seats => new(new MarketHead(header.Number, header.Timestamp, state.Market.Summary),
+    public SeatList Seats => new(
+        new MarketHead(header.Number, header.Timestamp, state.Market.Summary) { Chain = ChainId.Of(header.Filter) },
         state.Validators.Opening, state.Validators.Committee, [.. state.Validators.Needed]);
 
     /// <summary>Only for an open chain.</summary>

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
@@ -41,7 +42,7 @@ sealed record MarketAnswer(
         ? new SeatLink(Balance.Certificate, Balance.Header, Seats) : null;
 
     public MarketHead Head => new(Balance.Header.Number, Balance.Header.Timestamp, Summary)
-    { Selector = Balance.Header.Selector() };
+    { Selector = Balance.Header.Selector(), Chain = ChainId.Of(Balance.Header.Filter) };
 
     public SeatList ToSeats() => new(Head, Seats?.Summary.Opening ?? Opening.None, Seats?.Committee ?? Committee.None,
         [.. Validators.SelectMany(static range => range.Records)]);

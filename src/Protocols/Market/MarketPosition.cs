@@ -11,6 +11,8 @@ sealed record MarketHead(ulong Frame, Instant Time, MarketSummary Summary)
     /// <summary>How long a request is valid, counted from the final frame. That trails the head by about 24.</summary>
     public const ulong RequestFrames = 96;
 
+    public ChainId Chain { get; init; }
+
     public MarketTotals Totals => Summary.Totals;
 
     /// <summary>Zero unless the head is from a <see cref="MarketAnswer"/>.</summary>

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Routes;
 static class TokenRoutes
 {
     public static readonly RouteParameter Address = new(
-        "address", "The owner's address, with a checksum or in hex. Default: this node.");
+        "address", "The owner's address, in any of its forms. Default: this node.");
 
     public static readonly NumberParameter Id = new("id", "The order id.");
 

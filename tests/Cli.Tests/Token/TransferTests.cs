@@ -53,6 +53,13 @@ public sealed class TransferTests : IAsyncLifetime
         (ExitCode.Usage, false), ((await RunAsync(null, "transfer", "quil1p" + Payee[6..], "1")).Exit, _isPaid));
 
     [Theory]
+    [InlineData(0u, ExitCode.Ok)]
+    [InlineData(1u, ExitCode.Usage)]
+    public async Task Only_an_address_of_the_node_s_chain_is_paid(uint chain, int exit) => Assert.Equal(
+        (exit, exit == ExitCode.Ok),
+        ((await RunAsync(null, "transfer", CoinAddress.Format(default, new ChainId(chain)), "1")).Exit, _isPaid));
+
+    [Theory]
     [InlineData("claim", @"(?s)included +in frame 5, not final yet.*quil token wait 7")]
     [InlineData("merge --wait", "final +in frame 5")]
     [InlineData("wait 7", "final +in frame 5")]

@@ -52,6 +52,19 @@ public sealed class TokenTests
     }
 
     [Fact]
+    public async Task An_address_of_another_chain_is_neither_paid_nor_looked_up()
+    {
+        await using var server = await AdminServer.StartAsync();
+        using var client = server.Client();
+        var own = (await SendAsync(client, "?address=" + Other)).Said.GetProperty("chainAddress").GetString()!;
+        var foreign = Protocols.Ledger.CoinAddress.Format(default, new(7));
+        Assert.Equal(400, (await SendAsync(client, "?address=" + foreign)).Status);
+        Assert.Equal(400, (await SendAsync(client, "/transfer", $$"""{"To":" {{foreign}}","units":"1"}""")).Status);
+        await SendAsync(client, "/transfer", $$"""{"to":"{{own}}","units":"1"}""");
+        Assert.Equal(Other, $"{((PayOrder)Assert.Single(server.Node.Orders)).To}");
+    }
+
+    [Fact]
     public void A_balance_says_when_the_node_is_behind()
     {
         var status = new NodeStatus { Name = "n1", PeerId = "", Version = "", Phase = NodePhase.Following };

@@ -7,6 +7,9 @@ public sealed class CoinAddressTests
 {
     const string Hex = "b0ef9213e1af644d3c2ed975ca81f85c79cb1773abf7ba9806b7648ef0312f73";
     const string Text = "quil1krheyylp4ajy60pwm96u4q0ct3uuk9mn40mm4xqxkajgaup39aescqkzag";
+    const string OnChain = "quil1pgdjc0dsa7fp8cd0v3xnctkewh9gr7zu0893wuat77afsp4hvj80qvf0wvh0cqcs";
+
+    static readonly ChainId Chain = new(0x0a1b2c3d);
 
     [Theory]
     [InlineData("A1LQFN3A")]
@@ -43,6 +46,26 @@ public sealed class CoinAddressTests
             Assert.Equal((Hex, Text), ($"{address}", CoinAddress.Format(address)));
         }
     }
+
+    [Fact]
+    public void An_address_is_refused_on_every_chain_but_the_one_that_it_names()
+    {
+        Assert.True(CoinAddress.TryParse(Hex, out var owner, out _));
+        Assert.Equal((OnChain, Chain), (CoinAddress.Format(owner, Chain), CoinAddress.ChainOf(OnChain)));
+        foreach (var text in (string[])[OnChain, $" {OnChain.ToUpperInvariant()}\r\n", Text, Hex])
+        {
+            Assert.True(CoinAddress.TryParse(text, Chain, out var address, out _));
+            Assert.Equal(owner, address);
+        }
+        Assert.All(Enumerable.Range(0, 32), bit => Assert.False(
+            CoinAddress.TryParse(OnChain, new ChainId(Chain.Value ^ (1u << bit)), out _, out _)));
+    }
+
+    [Fact]
+    public void No_mistyped_character_turns_an_address_into_one_of_another_chain() => Assert.All(
+        Enumerable.Range(0, OnChain.Length).SelectMany(static at => Bech32m.Alphabet
+            .Select(c => OnChain.Remove(at, 1).Insert(at, $"{c}"))).Except([OnChain]),
+        static text => Assert.False(CoinAddress.TryParse(text, out _, out _)));
 
     [Fact]
     public void Every_wrong_missing_extra_or_swapped_character_is_detected()

@@ -45,7 +45,7 @@ export interface Consensus {
 }
 export interface Member {
   name: string; peerId: string; address: string; publicKey: string; state: string; since: number; seniority: number;
-  checksumAddress: string;
+  chainAddress: string;
   silence: number; position?: number;
 }
 export interface Members { aim: string; state: string; copies: boolean; frame: number; items: Member[] }
@@ -62,7 +62,7 @@ export interface Supply {
   }[];
 }
 export interface Balance {
-  address: string; checksumAddress: string; units: string; coins: number; claimableUnits?: string; warning?: string;
+  address: string; chainAddress: string; units: string; coins: number; claimableUnits?: string; warning?: string;
 }
 export interface EarningEntry {
   frame: number; timestamp: string; state: string; units: string; score: string; scoreTotal: string;

@@ -24,7 +24,7 @@ interface Vouchers {
 }
 
 interface Purchase {
-  address: string; budgetUnits: string; balanceUnits: string; costUnits: string; paidUnits: string;
+  chainAddress: string; budgetUnits: string; balanceUnits: string; costUnits: string; paidUnits: string;
   asOf?: string; moneyEnds?: string; problems: string[]; vouchers?: Vouchers;
 }
 
@@ -85,7 +85,7 @@ function costOf(purchase: Purchase): HTMLElement[] {
     el("p", {}, ...purchase.moneyEnds
       ? ["At this cost the money ends on ", el("b", { class: "figure" }, time(purchase.moneyEnds))]
       : ["At this cost the money does not run out."]),
-    note(`Pay to ${purchase.address}`), ...problems,
+    note(`Pay to ${purchase.chainAddress}`), ...problems,
   ];
 }
 

@@ -54,7 +54,7 @@ export class Members {
       member.since === 0 ? "–" : group(member.since),
       member.position === undefined ? "–" : member.position === 0 ? "next" : `in ${member.position}`,
       group(member.seniority), member.silence === 0 ? "–" : group(member.silence),
-      el("code", {}, member.checksumAddress),
+      el("code", {}, member.chainAddress),
     ];
   }
 

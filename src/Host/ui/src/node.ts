@@ -117,7 +117,7 @@ export class NodePage {
 
   private async loadCoins(): Promise<void> {
     const balance = await get<Balance>("token");
-    this.coins.set(quil(balance.units), `${group(balance.coins)} coins of ${balance.checksumAddress}`);
+    this.coins.set(quil(balance.units), `${group(balance.coins)} coins of ${balance.chainAddress}`);
     this.claimable.set(quil(balance.claimableUnits ?? "0"),
       balance.warning ?? "`quil token claim` makes a coin of it");
   }

@@ -26,7 +26,7 @@ readonly record struct FreeMoney(MarketPosition Position, MarketTerms Terms, UIn
         var free = decimal.Round((decimal)ForJobs / Emission.UnitsPerQuil, 6, MidpointRounding.ToZero);
         return FormattableString.Invariant($"the account has {free} QUIL free beyond a term's budget for storage, ")
             + "which is less than --budget, so the job may stop early; "
-            + $"send QUIL to {CoinAddress.Format(Position.Escrow.Owner)} on the market";
+            + $"send QUIL to {CoinAddress.Format(Position.Escrow.Owner, Position.Head.Chain)} on the market";
     }
 
     public static UInt128 Less(UInt128 units, UInt128 taken) => units - UInt128.Min(units, taken);

@@ -48,7 +48,7 @@ static class PurchaseStatus
             null or { LeavesReadsUnpaid: false } => null,
             _ when vouchers.TermReadUnits + (uint)view.Deals.Count > vouchers.TermReadBudgetUnits
                 => "this term's budget is used up; raise it with `quil account join --budget QUIL`",
-            _ => Remedy(view.Address),
+            _ => Remedy(view.ChainAddress),
         };
         string[] problems = cause is null ? [] : [$"reads are not paid for, so holders slow them down: {cause}"];
         return view with { Vouchers = vouchers, Problems = [.. view.Problems, .. problems] };
@@ -73,18 +73,21 @@ static class PurchaseStatus
             ? "the budget allows no more storage; raise it with `quil account join --budget QUIL`, or delete objects"
             : portfolio.Position.Escrow.Balance == 0 ? null
             : "the escrow balance allows no more storage; "
-                + Remedy(CoinAddress.Format(portfolio.Position.Escrow.Owner));
+                + Remedy(CoinAddress.Format(portfolio.Position.Escrow.Owner, portfolio.Position.Head.Chain));
     }
 
     static string? MoneyProblem(PurchaseView view, MarketPosition position)
     {
         if (view.ArrearsUnits > position.Escrow.Unlocked)
-            return $"rent is overdue, and holders delete the pieces a term after it fell due; {Remedy(view.Address)}";
+        {
+            return "rent is overdue, and holders delete the pieces a term after it fell due; "
+                + Remedy(view.ChainAddress);
+        }
         if (view.MoneyEnds - view.AsOf is { } left && left.TotalSeconds < view.TermSeconds)
         {
             var span = left.TotalDays > 1
                 ? $"{Math.Ceiling(left.TotalDays)} days" : $"{Math.Max(2, Math.Ceiling(left.TotalMinutes))} minutes";
-            return $"the money for rent ends within {span}; {Remedy(view.Address)}";
+            return $"the money for rent ends within {span}; {Remedy(view.ChainAddress)}";
         }
         if (view.BudgetUnits > 0 && view.CostUnits > view.BudgetUnits)
         {
@@ -92,7 +95,7 @@ static class PurchaseStatus
                 + "raise the budget with `quil account join --budget QUIL`";
         }
         return view.BudgetUnits > 0 && view.BalanceUnits == 0 && position.Coins.Count == 0
-            ? $"the account has no money for rent; {Remedy(view.Address)}" : null;
+            ? $"the account has no money for rent; {Remedy(view.ChainAddress)}" : null;
     }
 
     static string Remedy(string address) => $"send QUIL to {address} on the market";

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
@@ -24,6 +25,8 @@ sealed class HolderMarket(
     Instant _now;
 
     public ConsensusProfile Profile => genesis.Profile;
+
+    public ChainId Chain => genesis.Chain;
 
     /// <summary>The newest verified state; null until the chain has been read.</summary>
     public MarketPosition? Position { get; private set; }

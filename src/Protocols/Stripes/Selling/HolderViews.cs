@@ -35,6 +35,7 @@ static class HolderViews
         var state = accounts.Own is not null ? OfferStates.Own : market.Plan?.State ?? OfferStates.Connecting;
         return new HolderMarketView(state, CoinAddress.Format(address), position?.Head.Frame ?? 0)
         {
+            ChainAddress = CoinAddress.Format(address, market.Chain),
             Problem = problem,
             SlotMilliseconds = market.Profile.SlotMilliseconds,
             TermFrames = market.Profile.Market.TermFrames,
@@ -67,8 +68,8 @@ static class HolderViews
         OfferStates.Closed => "the market is not open; its members must run `quil market open`",
         OfferStates.Unreachable => "accounts can dial none of its addresses; set quil.p2p.announce to a public IP "
             + "address, or set quil.p2p.relays",
-        OfferStates.Unfunded => $"send {RoundedUp(view.NeededUnits)} QUIL to {view.Address} for the bond; the offer "
-            + "is made when they arrive",
+        OfferStates.Unfunded => $"send {RoundedUp(view.NeededUnits)} QUIL to {view.ShownAddress} for the bond; the "
+            + "offer is made when they arrive",
         OfferStates.Offering => "waiting until its bond and offer are final",
         OfferStates.Offered => "its offer is on the market",
         OfferStates.Leaving => "it is leaving; keep it running until the accounts have moved their pieces",

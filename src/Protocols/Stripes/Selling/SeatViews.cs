@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
@@ -37,7 +38,8 @@ static class SeatViews
         one.Owner, one.Key, one.Addresses, one.Seats, one.Draws, one.Stake.Bond,
         one.Stake.ProvedBytes(head.Frame, terms), one.Stake.PowerAt(head.Frame, terms, head.Totals.BondPerTiB),
         one.LockedUntil, one.SlashedUnits, one.Pay.MissedVotes,
-        PayOf(one.Pay.Votes, one.Pay.ForVotes), PayOf(one.Pay.Frames, one.Pay.ForFrames));
+        PayOf(one.Pay.Votes, one.Pay.ForVotes), PayOf(one.Pay.Frames, one.Pay.ForFrames))
+    { ChainAddress = CoinAddress.Format(one.Owner, head.Chain) };
 
     /// <summary>One line for the operator.</summary>
     public static string Describe(string state) => state switch
