@@ -5,6 +5,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -25,6 +26,9 @@ public sealed class ConsensusSupervisor : ReceiveActor
     readonly IActorRef _master;
     IActorRef? _filter, _restarting;
 
+    /// <summary>The coordinator's <see cref="ChainQueryActor"/>.</summary>
+    IActorRef? _queries;
+
     /// <summary>The pooled requests, kept while the chain restarts.</summary>
     IReadOnlyList<Request> _left = [];
     string _awaited = "reading the master clock's journal";
@@ -43,22 +47,29 @@ public sealed class ConsensusSupervisor : ReceiveActor
         Receive<ImportMasters>(_master.Forward);
         Receive<RestartChain>(restart =>
         {
-            (_restarting, _filter, _left) = (_filter, null, restart.Requests);
+            (_restarting, _filter, _queries, _left) = (_filter, null, null, restart.Requests);
             // A poison pill lets it answer the queries already in its mailbox.
             _restarting.Tell(PoisonPill.Instance);
         });
+        Receive<QueriesServed>(served =>
+        {
+            if (Sender.Equals(_filter))
+                _queries = Context.WatchWith(served.By, new QueriesEnded(served.By));
+        });
+        Receive<QueriesEnded>(ended => _queries = ended.Of.Equals(_queries) ? null : _queries);
         Receive<Terminated>(OnStopped);
         Receive<GetChainStatus>(query => Route(query, () => NotStarted()));
-        Receive<GetFrame>(query => Route(query, () => new ChainFrameMissing(query.Number)));
-        Receive<ListFrames>(query => Route(query, () => new ChainFrames([])));
-        Receive<GetEarnings>(query => Route(query, () => new ChainEarnings(
+        Receive<GetFrame>(query => Query(query, () => new ChainFrameMissing(query.Number)));
+        Receive<ListFrames>(query => Query(query, () => new ChainFrames([])));
+        Receive<GetEarnings>(query => Query(query, () => new ChainEarnings(
             0, Bytes32.Zero, 0, 0, 0, 0, 0, [], [])));
-        Receive<GetCoins>(query => Route(query, () => CoinList.None));
+        Receive<GetCoins>(query => Query(query, () => CoinList.None));
+        Receive<GetCoinIndex>(query => Query(query, () => CoinIndex.Empty));
         Receive<GetSuccessions>(query => Route(query, () => SuccessionsRead.None));
-        Receive<GetBranch>(query => Route(query, Array.Empty<FrameNode>));
-        Receive<GetRound>(query => Route(query, () => ChainRound.None));
-        Receive<GetLight>(query => Route(query, () => new LightRead(null)));
-        Receive<GetFinalProof>(query => Route(query, () => new FinalProof(null)));
+        Receive<GetBranch>(query => Query(query, Array.Empty<FrameNode>));
+        Receive<GetRound>(query => Query(query, () => ChainRound.None));
+        Receive<GetLight>(query => Query(query, () => new LightRead(null)));
+        Receive<GetFinalProof>(query => Query(query, () => new FinalProof(null)));
         Receive<GetMembers>(query => Route(query, () => MemberStanding.None));
         Receive<SetAim>(query => Route(query, () => MemberStanding.None));
         Receive<VoteForLevel>(query => Route(query, () => MemberStanding.None));
@@ -93,7 +104,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
             return;
         }
         _stopped ??= _cause ?? $"the journal of {ended.ActorRef.Path.Name} cannot be read or written";
-        _filter = null;
+        (_filter, _queries) = (null, null);
         Context.Stop(_master);
         foreach (var child in Context.GetChildren().Where(child => !child.Equals(ended.ActorRef)))
             Context.Stop(child);
@@ -115,12 +126,16 @@ public sealed class ConsensusSupervisor : ReceiveActor
         _filter.Tell(advanced);
     }
 
-    void Route(object query, Func<object> early)
+    void Route(object query, Func<object> early) => Forward(_filter, query, early);
+
+    void Query(object query, Func<object> early) => Forward(_queries, query, early);
+
+    void Forward(IActorRef? to, object query, Func<object> early)
     {
-        if (_filter is null)
+        if (to is null)
             Sender.Tell(early());
         else
-            _filter.Forward(query);
+            to.Forward(query);
     }
 
     ChainStatus NotStarted()
@@ -132,6 +147,8 @@ public sealed class ConsensusSupervisor : ReceiveActor
             profile.Name, genesis.Filter, Bytes32.Zero, null, Bytes32.Zero, 0, 0,
             new ChainVdf(profile.VdfProfile, profile.DataDifficulty, 0, 0, 0, profile.Secure), false, 0, 0, [], 0);
     }
+
+    sealed record QueriesEnded(IActorRef Of);
 }
 
 /// <summary>A safety violation: the members finalized two conflicting branches.</summary>

@@ -21,6 +21,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     readonly ChainSettings _settings;
     readonly IActorRef _reelActor;
     readonly IActorRef _log;
+    readonly IActorRef _queries;
     readonly FrameNode _first;
     readonly OwnFrames _own = new();
     readonly SnapshotPreparer _snapshots;
@@ -31,11 +32,13 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     ChainBegun? _begun;
     ulong _firstPulse;
 
-    public ProofChain(ChainSettings settings, ChainRules rules, MasterLine line, IActorRef reel, IActorRef log)
+    public ProofChain(
+        ChainSettings settings, ChainRules rules, MasterLine line, IActorRef reel, IActorRef log, IActorRef queries)
     {
         _settings = settings;
         _reelActor = reel;
         _log = log;
+        _queries = queries;
         _first = rules.First(line);
         _snapshots = new SnapshotPreparer(settings);
         _branch = new BranchIndex(_first, 0, settings.ReelFrames);
@@ -177,7 +180,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         // A branch that forked before the reel's oldest frame is of no use any more.
         if (parent is null)
             return;
-        var reject = rules.TryJoin(parent, frame, pulses, out var node);
+        var reject = rules.TryRejoin(parent, frame, pulses, out var node);
         Invariant.Require(reject == FrameReject.None, $"journalled frame {frame.Header.Number} is valid: {reject}");
         _recovering.Add(node!);
         _branch.Append(node!.Selector, frame, row);
@@ -205,6 +208,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         var reel = _recovering!;
         _recovering = null;
         Invariant.Require(reel.Head.Selector == _branch.HeadSelector, "the recovered reel ends at the journalled head");
+        _queries.Tell(new HeadStored(reel.Head));
         // A proposal may have been stored but not sent before a crash, so the same frame is sent again.
         _reelActor.Tell(new ReelRecovered(reel, _own.On(reel.Head.Selector, reel.Head.Number), _begun));
         _log.Tell(new FollowBranch(_branch.First, _branch.Find(_branch.First)!.Value.Row, _firstPulse));
@@ -323,6 +327,8 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     {
         if (change.Undone.Count > 0)
             ChainLog.Reorganised(Context, change.To.Number, change.Undone.Count, change.Applied.Count);
+        // First, so that whoever hears of the change gets answers that include it.
+        _queries.Tell(new HeadStored(change.To));
         Context.System.EventStream.Publish(ChainViews.HeadChanged(change));
         foreach (var executed in change.Applied.SelectMany(node => node.Executed))
             Context.System.EventStream.Publish(new RequestExecuted(
@@ -415,7 +421,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         var (count, bytes) = (0, 0);
         foreach (var frame in frames)
         {
-            bytes += Canonical.ToArray(frame).Length;
+            bytes += frame.SizeBytes;
             if (count > 0 && bytes > bytesMax)
                 break;
             count++;
@@ -444,6 +450,6 @@ static class ChainViews
     /// <param name="final">Frames up to this number are final.</param>
     public static ChainFrame OldFrame(Frame frame, ulong final) => new(
         frame.Header, frame.Header.Selector(), frame.Body.Requests.Count, frame.Body.Work.Count,
-        Canonical.ToArray(frame).Length, null, null)
+        frame.SizeBytes, null, null)
     { IsFinal = frame.Header.Number <= final };
 }

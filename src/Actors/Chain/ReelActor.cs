@@ -22,7 +22,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     readonly ChainSettings _settings;
     readonly ChainRules _rules;
     readonly VdfProfile _vdf;
-    readonly IActorRef _work;
+    readonly IActorRef _work, _requests;
     readonly VerificationPipeline _early;
     readonly Dictionary<VerifyVdf, Bytes32> _proofs = new(ReferenceEqualityComparer.Instance);
     readonly Dictionary<Bytes32, List<(Frame Copy, Action<FrameJudged> Answer)>> _asked = [];
@@ -42,6 +42,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         _rules = rules;
         _line = line;
         _work = work;
+        _requests = Context.ActorOf(RequestVerifier.Props(rules.Verified), "requests");
         _early = new VerificationPipeline(settings.Verifiers);
         _vdf = VdfLink.Profile(rules.Profile);
         Receive<ReelRecovered>(recovered =>
@@ -76,6 +77,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
                 _early.Begin(CheckOf(expected.Header));
         });
         Receive<ResumeValidation>(resume => Decide((judge, now) => judge.Resume(resume.Key, now)));
+        Receive<CheckProof>(AwaitProof);
         Receive<VdfVerified>(OnVerified);
         Receive<WorkRequired>(work => Decide((judge, now) => judge.OnWork(work, now)));
         Receive<InstallChainStart>(SwitchToSnapshot);
@@ -106,6 +108,9 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         gauge("bytes of orphans", _validator?.OrphanBytes ?? 0, ConsensusLimits.OrphanBytesMax);
         gauge("frames under judgement", _validator?.Count ?? 0, FrameJudge.FramesMax);
     }
+
+    protected override SupervisorStrategy SupervisorStrategy()
+        => new OneForOneStrategy(static _ => Directive.Escalate);
 
     /// <summary>Starts once both the frames and the votes have been recovered.</summary>
     void Begin()
@@ -206,6 +211,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
+    void AwaitProof(CheckProof check) => _proofs[_early.Take(CheckOf(check.Header), Self)] = check.HeaderHash;
+
     void OnVerified(VdfVerified verified)
     {
         if (_proofs.Remove(verified.Request, out var key))
@@ -227,8 +234,13 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     {
         switch (decision)
         {
+            case CheckProof check when !check.Requests.All(_rules.Verified.Has):
+                // The proof and the signatures are verified side by side.
+                _early.Begin(CheckOf(check.Header));
+                _requests.Tell(new VerifyRequests(check.Requests, check));
+                break;
             case CheckProof check:
-                _proofs[_early.Take(CheckOf(check.Header), Self)] = check.HeaderHash;
+                AwaitProof(check);
                 break;
             case CheckSeedStep check:
                 _proofs[_early.Take(VdfLink.CheckOf(check.Step, _rules.Profile), Self)] = check.HeaderHash;
@@ -316,7 +328,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     ChainFrame Describe(FrameNode node, FrameHeader? parent) => new(
         node.Header, node.Selector, node.Frame.Body.Requests.Count, node.Frame.Body.Work.Count,
-        Canonical.ToArray(node.Frame).Length, node.Reward.EmissionUnits,
+        node.Frame.SizeBytes, node.Reward.EmissionUnits,
         parent is null ? null : node.Header.TimestampMs - parent.TimestampMs)
     { IsFinal = node.Number <= _final };
 

@@ -29,7 +29,6 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     readonly IActorRef _master;
     readonly Round _round;
     readonly Bytes32 _first;
-    readonly CoinIndex _coins;
     Children? _children;
     IActorRef? _seeds, _level;
     HashSet<Bytes32> _members = [];
@@ -48,7 +47,6 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         _master = master;
         _rules = new ChainRules(settings.Genesis, settings.Rewards, settings.Signatures);
         _profile = settings.Genesis.Profile;
-        _coins = new CoinIndex(_profile);
         _first = settings.Genesis.FirstSelector();
         _vdf = VdfLink.Profile(_profile);
         _round = new Round(_rules, settings.Identity.Address, _profile.PeersToLeadMin)
@@ -68,12 +66,15 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         ["head"] = $"{_round.Head?.Number}",
         ["peers"] = $"{_round.Peers}",
         ["requests"] = $"{_round.Requests.Count}",
+        ["verified requests"] = $"{_rules.Verified.Checks}",
+        ["executed requests"] = $"{_rules.Executions.Requests}",
     };
 
     public void Measure(PoolGauge gauge)
     {
         gauge("requests", _round.Requests.Count, ConsensusLimits.RequestPoolMax);
         gauge("bytes of requests", _round.Requests.Bytes, ConsensusLimits.RequestPoolBytesMax);
+        gauge("cached signatures", _rules.Verified.Count, VerifiedRequests.Max);
     }
 
     protected override SupervisorStrategy SupervisorStrategy()
@@ -201,11 +202,14 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         var work = Child("work", () => new WorkActor(_settings));
         var reel = Child("reel", () => new ReelActor(_settings, _rules, _line!, work));
         var branch = Child("branch", () => new BranchLog(_settings));
-        var chain = Child("chain", () => new ProofChain(_settings, _rules, _line!, reel, branch));
         var ledger = Child("ledger", () => new RewardLedger(_settings));
         var scores = Child("scores", () => new ProofCountsActor(_settings, ledger));
-        var anchor = Child("anchor", () => new AnchorLog(_settings, chain, _master, scores));
         var finality = Child("finality", () => new FinalityActor(_settings, reel));
+        var voters = Child("voters", () => new VoterLog(_settings));
+        var queries = Child("queries", () => new ChainQueryActor(_profile, reel, scores, finality, voters));
+        var chain = Child("chain", () => new ProofChain(_settings, _rules, _line!, reel, branch, queries));
+        var anchor = Child("anchor", () => new AnchorLog(_settings, chain, _master, scores));
+        Context.Parent.Tell(new QueriesServed(queries));
         return new Children(
             Context.Watch(Context.ActorOf(_settings.Prover, "vdf")), Child("ring", () => new RingActor(_settings)),
             reel, chain, work, scores, ledger,
@@ -213,7 +217,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             Child("mesh", () => new MeshActor(_settings, _rules.Mesh)),
             finality, anchor,
             Child("members", () => new MembersActor(_settings, _rules.Members)),
-            Child("voters", () => new VoterLog(_settings)));
+            voters, queries, Context.Watch(Context.ActorOf(RequestVerifier.Props(_rules.Verified), "requests")));
     }
 
     static IActorRef Child<T>(string name, Func<T> make) where T : ActorBase
@@ -234,7 +238,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             child.Tell(ready);
         Context.System.EventStream.Publish(new ChainRecovered(
             ready.Head.Header, ready.Head.Selector, ChainViews.Entries(ready.Head)));
-        _settings.Topics.Tell(new JoinTopic(TopicNames.Requests(_settings.Genesis), Self));
+        _settings.Topics.Tell(new JoinTopic(TopicNames.Requests(_settings.Genesis), _children.Requests));
         _round.OnReady(ready.Head, ready.Unsent);
         FollowMembers(ready.Head);
     }
@@ -338,11 +342,12 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     void Requests()
     {
-        On<Candidate>(candidate =>
+        On<SignedCandidate>(signed =>
         {
-            var valid = Canonical.TryRead<Request>(candidate.Data.Span, out var request);
-            var verdict = !valid ? Verdict.Reject
-                : _round.Head is not { } head || request!.Expires <= head.Number ? Verdict.Ignore
+            var (candidate, request) = signed;
+            var verdict = _round.Head is not { } head || request.Expires <= head.Number ? Verdict.Ignore
+                // A frame can overtake the gossip of its requests.
+                : ChainRules.WasIncluded(head, request, request.RequestHash()) ? Verdict.Ignore
                 // The sender's head may have reached the level already.
                 : IMarketRequest.IsKind(request.Kind) && head.State.Level < ChainLevel.Market ? Verdict.Ignore
                 // At an old head, an honest peer's request expires too late.
@@ -351,7 +356,9 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 : _rules.IsPaidFor(request, head) && _round.TryAdd(request) ? Verdict.Accept : Verdict.Ignore;
             Sender.Tell(new Validated(candidate.Ticket, verdict));
         });
-        On<SubmitRequest>(submit =>
+        Receive<SubmitRequest>(submit => Route(_children?.Requests, submit,
+            new RequestRefused(submit.Request.RequestHash(), "the chain is recovering")));
+        On<SignedSubmission>(submit =>
         {
             var hash = submit.Request.RequestHash();
             if (_round.Head is not { } head)
@@ -365,6 +372,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 Sender.Tell(new RequestAccepted(hash));
             else if (!_rules.IsPaidFor(submit.Request, head))
                 Sender.Tell(new RequestRefused(hash, _rules.ExplainUnpaid(submit.Request, head)));
+            else if (ChainRules.WasIncluded(head, submit.Request, hash))
+                Sender.Tell(new RequestAccepted(hash));
             else if (!_round.TryAdd(submit.Request))
                 Sender.Tell(new RequestRefused(hash, "too many requests are waiting for a frame; try again later"));
             else
@@ -380,29 +389,15 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     void Queries()
     {
         Receive<GetChainStatus>(_ => Sender.Tell(Status()));
-        Receive<GetFrame>(query => Answer(new AnswerFrames(Sender, query.Number, null, 1, false),
-            new ChainFrameMissing(query.Number)));
-        Receive<ListFrames>(query => Answer(new AnswerFrames(
-            Sender, null, query.Before, Math.Clamp(query.Limit, 1, 256), true), new ChainFrames([])));
-        Receive<GetEarnings>(query => Route(
-            _children?.Scores, query, new ChainEarnings(0, Bytes32.Zero, 0, 0, 0, 0, 0, [], [])));
-        Receive<GetCoins>(query => Sender.Tell(
-            _round.Head is { } head ? _coins.Of(query.Owner, head.State) : CoinList.None));
-        Receive<GetSuccessions>(query => Sender.Tell(
-            _round is { Head: { State: var state } head, Phase.Phase: ChainPhase.Following or ChainPhase.Leading }
-                ? new SuccessionsRead(new(state.Successions, head.Number, state.Final), _coins.Of(query.Payer, state))
-                : SuccessionsRead.None));
-        Receive<GetBranch>(query => Route(
-            _children?.Reel, query with { Head = _round.Head }, Array.Empty<FrameNode>()));
-        Receive<GetRound>(query => Route(_children?.Reel, query, ChainRound.None));
-        Receive<GetFinalProof>(query => Route(_children?.Finality, query, new FinalProof(null)));
+        Receive<GetSuccessions>(query => Route(
+            _round.Phase.Phase is ChainPhase.Following or ChainPhase.Leading ? _children!.Queries : null,
+            query, SuccessionsRead.None));
         Receive<GetMembers>(Members);
         On<SetAim>(ChangeMembers);
         On<VoteForLevel>(ChangeMembers);
         Receive<GetLevelStanding>(query => Route(_level, query, LevelStanding.Unknown));
         On<ExpelMember>(ChangeMembers);
         On<AdmitMember>(ChangeMembers);
-        Receive<GetLight>(query => Route(_children?.Voters, query, new LightRead(null)));
         Receive<GetShardEntries>(_ => Sender.Tell(_round.Head is not { } head ? new ShardEntryList(0, [])
             : new ShardEntryList(head.Number, [.. head.State.Shards.Values.Select(shard => new ShardEntryState(
                 ChainViews.Committed(shard),
@@ -424,14 +419,6 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             Sender.Tell(early);
         else
             child.Forward(query);
-    }
-
-    void Answer(AnswerFrames query, object early)
-    {
-        if (_children is null)
-            query.ReplyTo.Tell(early);
-        else
-            _children.Reel.Tell(query);
     }
 
     ChainStatus Status()
@@ -460,7 +447,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     sealed record Children(
         IActorRef Vdf, IActorRef Ring, IActorRef Reel, IActorRef Chain, IActorRef Work, IActorRef Scores,
         IActorRef Ledger, IActorRef Sync, IActorRef Mesh, IActorRef Finality, IActorRef Anchor, IActorRef Members,
-        IActorRef Voters)
+        IActorRef Voters, IActorRef Queries, IActorRef Requests)
     {
         /// <summary>The children that receive head changes.</summary>
         public IReadOnlyList<IActorRef> Followers

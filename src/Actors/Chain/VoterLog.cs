@@ -7,6 +7,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -47,7 +48,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         });
         Command<FollowHead>(head => Follow(head.Change.Applied));
         Command<FrameFinal>(final => _final = final.Node);
-        Command<GetLight>(query => Sender.Tell(Answer(query)));
+        Command<AnswerLight>(light => Sender.Tell(Answer(light.Query, light.Coins)));
         Command<RequestReceived>(_ => Sender.Tell(NeedsOlderLinks ? new RefuseRequest("the trail is incomplete")
             : new SendResponse(_encoded ??= Canonical.ToArray(new OpenTrail(_stored, _storedSeats)))));
         Command<ResponseReceived>(Inherit);
@@ -139,14 +140,15 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         });
     }
 
-    LightRead Answer(GetLight query)
+    LightRead Answer(GetLight query, CoinIndex near)
     {
         if (_final is not { } final || final.Selector != query.Certificate.Source.Selector)
             return new LightRead(null);
         var founders = final.State.Validators.IsOpen ? _stored
             : _stored.To(new VoterLink(query.Certificate, final.Header, final.State.Ring), _genesis);
-        return new LightRead(LightBalance.Of(query.Certificate, final, query.Owner), founders)
-        { Final = final, Seats = _storedSeats };
+        var coins = near.At(final.State.Coins);
+        return new LightRead(LightBalance.OfCoins(query.Certificate, final, coins.Of(query.Owner)), founders)
+        { Final = final, Coins = coins, Seats = _storedSeats };
     }
 }
 

@@ -22,7 +22,17 @@ public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UI
 
     /// <summary>The owner has coins or earnings, or is or was a member.</summary>
     internal bool IsKnown { get; init; }
+
+    /// <summary>The items, largest first, and their total.</summary>
+    internal CoinSet Owned
+    {
+        get => field ?? CoinSet.None.With([.. Items.Select(static coin => (coin, true))]);
+        init;
+    }
 }
+
+/// <summary>Asks /user/consensus for the <see cref="CoinIndex"/> of the head.</summary>
+sealed record GetCoinIndex;
 
 /// <summary>Asks /user/consensus. Answer: <see cref="FinalProof"/>.</summary>
 public sealed record GetFinalProof
@@ -37,12 +47,18 @@ public sealed record FinalProof(FinalityCertificate? Certificate);
 /// <param name="Certificate">Proves that the frame is final.</param>
 public sealed record GetLight(Bytes32 Owner, FinalityCertificate Certificate);
 
+/// <param name="Coins">The index of that frame, or of one near it.</param>
+sealed record AnswerLight(GetLight Query, CoinIndex Coins);
+
 /// <param name="Balance">Null if the frame is not available.</param>
 /// <param name="Trail">From the genesis to the frame's voters; null where this node knows none.</param>
 public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
 {
     /// <summary>The frame of the balance.</summary>
     internal FrameNode? Final { get; init; }
+
+    /// <summary>The index of that frame.</summary>
+    internal CoinIndex Coins { get; init; } = CoinIndex.Empty;
 
     internal SeatTrail Seats { get; init; } = SeatTrail.None;
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 
@@ -8,7 +9,7 @@ namespace QuilActors.Actors.Ledger;
 
 /// <summary>Asks /user/consensus for the head's branch back to frame <paramref name="From"/>, as far as it is in
 /// memory. Answer: an array of <see cref="FrameNode"/>, newest first; empty before the chain is read.</summary>
-/// <param name="Head">Set by the round, whose head is durable.</param>
+/// <param name="Head">Set by the query actor, whose head is durable.</param>
 sealed record GetBranch(ulong From, FrameNode? Head = null)
 {
     public FrameNode[] Walk(TimeReel? reel)
@@ -27,8 +28,6 @@ sealed record GetBranch(ulong From, FrameNode? Head = null)
 /// <summary>Finds out what the head's branch has done with a wallet's requests. One read at a time.</summary>
 sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 owner)
 {
-    readonly CoinIndex _coins = new(profile);
-
     /// <returns>Null before the chain is read.</returns>
     public async Task<BranchView?> ReadAsync(IReadOnlyList<OrderStep> steps)
     {
@@ -46,11 +45,12 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
                     || (await AskAsync<object>(new GetFrame(at.Number)) as ChainFrame)?.Selector == at.Selector))
                 outcomes.TryAdd(step.Hash, known);
         }
-        var (coins, final) = (_coins.Of(owner, state), Array.Find(nodes, node => node.Number == state.Final));
-        return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, coins.Items, outcomes)
+        var coins = (await AskAsync<CoinIndex>(new GetCoinIndex())).At(state.Coins).Of(owner);
+        var final = Array.Find(nodes, node => node.Number == state.Final);
+        return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, coins.ById, outcomes)
         {
             Oldest = nodes[^1].Number,
-            Fees = coins.Fees,
+            Fees = profile.FeesAt(state),
             Proof = proof.Certificate,
             IsBehind = status.Phase == ChainPhase.Syncing,
         };

@@ -158,6 +158,7 @@ sealed class MarketServer : ReceiveActor, IInspectable
             return new FinalMarketRead(null);
         return new FinalMarketRead(new FinalMarket(certificate, final.Header, final.State, light.Trail)
         {
+            Owners = light.Coins,
             SeatTrail = light.Seats,
             Level = final.State.Validators.IsOpen
                 ? await _consensus.Ask<LevelStanding>(new GetLevelStanding(), AskTimeout) : LevelStanding.Unknown,

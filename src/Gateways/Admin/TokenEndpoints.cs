@@ -41,7 +41,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         {
             Address = address,
             ChainAddress = context.Views.ChainAddressOf(address),
-            Units = list.Items.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount)),
+            Units = list.Owned.Units,
             Coins = list.Items.Count,
             ClaimableUnits = address != Own ? null : confirmed > list.Claimed ? confirmed - list.Claimed : 0,
             CirculatingUnits = list.Circulating,

@@ -9,6 +9,8 @@ namespace QuilActors.Protocols.Commitments;
 /// <param name="hashOf">Hashes a value.</param>
 public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<T> where T : class
 {
+    const int KeyBits = 8 * Bytes32.Length;
+
     Node? _top;
 
     public int Count => _top?.Count ?? 0;
@@ -40,14 +42,19 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
         return node?.Key == key ? new MapProof([.. steps]) : null;
     }
 
-    public MerkleMap<T> With(Bytes32 key, T value)
-    {
-        var leaf = LeafOf(key, value);
-        return new MerkleMap<T>(hashOf) { _top = _top is null ? leaf : Put(_top, leaf) };
-    }
+    public MerkleMap<T> With(Bytes32 key, T value) => With([(key, value)]);
 
-    public MerkleMap<T> Without(Bytes32 key)
-        => Find(key) is null ? this : new MerkleMap<T>(hashOf) { _top = Take(_top!, key) };
+    public MerkleMap<T> Without(Bytes32 key) => With([(key, null)]);
+
+    /// <summary>Applies a batch, in which a null value is a removal. Each node above the changes is hashed once.
+    /// </summary>
+    /// <param name="changes">With distinct keys. They are sorted in place.</param>
+    internal MerkleMap<T> With(Span<(Bytes32 Key, T? Value)> changes)
+    {
+        changes.Sort(static (left, right) => left.Key.CompareTo(right.Key));
+        var top = Apply(_top, changes);
+        return ReferenceEquals(top, _top) ? this : new MerkleMap<T>(hashOf) { _top = top };
+    }
 
     /// <summary>By ascending keys.</summary>
     public IEnumerator<T> GetEnumerator() => Range(MapKeys.All).GetEnumerator();
@@ -102,19 +109,12 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
         return changes;
     }
 
-    /// <summary>Adds many values; the last one of a key wins. An empty map takes ascending keys at two hashes each.
-    /// </summary>
+    /// <summary>Adds many values; the last one of a key wins.</summary>
     internal MerkleMap<T> WithAll(IEnumerable<T> values, Func<T, Bytes32> keyOf)
     {
-        var leaves = values.Select(value => LeafOf(keyOf(value), value)).ToArray();
-        if (leaves.Length == 0)
-            return this;
-        var isAscending = leaves.Zip(leaves.Skip(1)).All(static pair => pair.First.Key < pair.Second.Key);
-        var top = _top is null && isAscending ? Build(leaves) : leaves.Aggregate(_top ?? leaves[0], Put);
-        return new MerkleMap<T>(hashOf) { _top = top };
+        var sorted = values.Select(value => (Key: keyOf(value), (T?)value)).OrderBy(static one => one.Key).ToArray();
+        return With([.. sorted.Where((one, i) => i + 1 == sorted.Length || sorted[i + 1].Key != one.Key)]);
     }
-
-    Leaf LeafOf(Bytes32 key, T value) => new(key, value, MerkleHash.MapLeaf(key, hashOf(value)));
 
     MapNeighbor NeighborOf(Leaf leaf, bool isLower) => new(leaf.Key, hashOf(leaf.Value),
         new MapProof([.. Prove(leaf.Key)!.Steps.Where(step => leaf.Key.Bit(step.Bit) == isLower)]));
@@ -152,37 +152,29 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
         return node as Leaf;
     }
 
-    static Node Build(ReadOnlySpan<Leaf> sorted)
+    /// <param name="changes">By ascending keys.</param>
+    Node? Apply(Node? node, ReadOnlySpan<(Bytes32 Key, T? Value)> changes)
     {
-        if (sorted.Length == 1)
-            return sorted[0];
-        var (bit, split) = (Bytes32.CommonBits(sorted[0].Key, sorted[^1].Key), 1);
-        while (!sorted[split].Key.Bit(bit))
-            split++;
-        return new Branch(bit, Build(sorted[..split]), Build(sorted[split..]));
-    }
-
-    static Node Put(Node node, Leaf leaf)
-    {
-        var differs = Bytes32.CommonBits(node.Key, leaf.Key);
-        if (node is Branch branch && differs >= branch.Bit)
+        if (changes.IsEmpty)
+            return node;
+        var (first, last, branch) = (changes[0].Key, changes[^1].Key, node as Branch);
+        // The first bit in which the node's keys and the changes do not all agree.
+        var bit = Math.Min(branch?.Bit ?? KeyBits,
+            Math.Min(Bytes32.CommonBits(first, last), Bytes32.CommonBits(first, node?.Key ?? first)));
+        if (bit == KeyBits)
         {
-            return leaf.Key.Bit(branch.Bit)
-                ? new Branch(branch.Bit, branch.Low, Put(branch.High, leaf))
-                : new Branch(branch.Bit, Put(branch.Low, leaf), branch.High);
+            Invariant.Require(changes.Length == 1, "the keys of a batch are distinct");
+            return changes[0].Value is { } value
+                ? new Leaf(first, value, MerkleHash.MapLeaf(first, hashOf(value))) : null;
         }
-        return node.Key == leaf.Key ? leaf
-            : leaf.Key.Bit(differs) ? new Branch(differs, node, leaf) : new Branch(differs, leaf, node);
-    }
-
-    static Node? Take(Node node, Bytes32 key)
-    {
-        if (node is not Branch branch)
-            return null;
-        var (low, high) = key.Bit(branch.Bit)
-            ? (branch.Low, Take(branch.High, key))
-            : (Take(branch.Low, key), branch.High);
-        return low is null ? high : high is null ? low : new Branch(branch.Bit, low, high);
+        var split = 0;
+        while (split < changes.Length && !changes[split].Key.Bit(bit))
+            split++;
+        var (low, high) = branch?.Bit == bit ? (branch.Low, branch.High)
+            : node?.Key.Bit(bit) == true ? (null, node) : (node, default(Node));
+        var (newLow, newHigh) = (Apply(low, changes[..split]), Apply(high, changes[split..]));
+        return ReferenceEquals(newLow, low) && ReferenceEquals(newHigh, high) ? node
+            : newLow is null ? newHigh : newHigh is null ? newLow : new Branch(bit, newLow, newHigh);
     }
 
     /// <param name="Key">The lowest key below; all share the bits before the first branch.</param>

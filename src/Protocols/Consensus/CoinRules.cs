@@ -18,8 +18,21 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 
     readonly HashSet<Bytes32> _locked = [];
 
-    /// <summary>The coins after the requests executed so far.</summary>
-    public MerkleMap<Coin> Coins { get; private set; } = before.Coins;
+    /// <summary>The coins made, or spent (null), which are not in the trie yet.</summary>
+    readonly Dictionary<Bytes32, Coin?> _changes = [];
+    MerkleMap<Coin> _coins = before.Coins;
+
+    /// <summary>The coins after the requests executed so far. Their changes enter the trie here, as one batch.
+    /// </summary>
+    public MerkleMap<Coin> Coins
+    {
+        get
+        {
+            _coins = _coins.With([.. _changes.Select(static change => (change.Key, change.Value))]);
+            _changes.Clear();
+            return _coins;
+        }
+    }
 
     /// <summary>The scores after the claims executed so far.</summary>
     public ImmutableSortedDictionary<Bytes32, ScoreEntry> Scores { get; private set; } = before.Scores;
@@ -37,6 +50,14 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         RequestKind.Merge when request.BodyAs<Merge>() is { Coins.Count: > 1 } merge
             && merge.Coins.Distinct().Count() == merge.Coins.Count => merge,
         _ => null,
+    };
+
+    /// <summary>The most coins that a request can make, including the change of its fee.</summary>
+    public static int NewCoinsOf(Request request) => (request.Fee == 0 ? 0 : 1) + (RequestKind)request.Kind switch
+    {
+        RequestKind.Split => request.BodyAs<Split>()?.Amounts.Count ?? 0,
+        RequestKind.Transfer or RequestKind.Merge or RequestKind.MintClaim or RequestKind.WithdrawEscrow => 1,
+        _ => 0,
     };
 
     /// <param name="request">Its signature was checked.</param>
@@ -74,7 +95,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
             return false;
         if (request.Fee == 0)
             return true;
-        var coin = Coins.Find(request.FeeCoin)!;
+        var coin = Find(request.FeeCoin)!;
         Spend([coin]);
         if (coin.Amount > request.Fee)
             change = Make(hash, ChangeSeq, coin.Amount - request.Fee, coin.Owner);
@@ -157,7 +178,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 
     public RequestResult FindSpendable(Bytes32 id, Bytes32 owner, out Coin? coin)
     {
-        coin = Coins.Find(id);
+        coin = Find(id);
         return _locked.Contains(id) ? RequestResult.CoinLocked
             : coin is null ? RequestResult.UnknownCoin
             : coin.Owner != owner ? RequestResult.NotOwner
@@ -170,14 +191,16 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         foreach (var coin in spent)
         {
             _locked.Add(coin.Id);
-            Coins = Coins.Without(coin.Id);
+            _changes[coin.Id] = null;
         }
     }
 
     public Bytes32 Make(Bytes32 origin, uint seq, UInt128 amount, Bytes32 owner)
     {
         var coin = Coin.Of(origin, seq, amount, owner, frame);
-        Coins = Coins.With(coin.Id, coin);
+        _changes[coin.Id] = coin;
         return coin.Id;
     }
+
+    Coin? Find(Bytes32 id) => _changes.TryGetValue(id, out var changed) ? changed : _coins.Find(id);
 }

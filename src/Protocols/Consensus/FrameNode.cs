@@ -118,6 +118,20 @@ sealed record PendingFrame(
 {
     /// <summary>Its prover. This is needed and stored only if the reward pays validators.</summary>
     public Bytes32 Leader { get; init; }
+
+    /// <summary>A binary search, since the requests of a valid frame ascend by hash.</summary>
+    public bool Includes(Bytes32 hash)
+    {
+        for (int low = 0, high = Requests.Count; low < high;)
+        {
+            var middle = (low + high) / 2;
+            var order = Requests[middle].RequestHash().CompareTo(hash);
+            if (order == 0)
+                return true;
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+        }
+        return false;
+    }
 }
 
 /// <summary>A node of the frame tree: a valid frame with its derived state. It is immutable, so actors share it by

@@ -164,8 +164,8 @@ static class FrameNodeCodec
 
     static ChainState ReadCoins(ref CanonicalReader reader, ChainState state)
     {
-        var coins = Canonical.ReadList<Coin>(ref reader, int.MaxValue, CoinBytes)
-            .Aggregate(CoinRules.None, static (map, coin) => map.With(coin.Id, coin));
+        var coins = CoinRules.None.WithAll(
+            Canonical.ReadList<Coin>(ref reader, int.MaxValue, CoinBytes), static coin => coin.Id);
         // In formats without votes, the members never changed.
         var voters = Voter.Of(state.Ring);
         var checkpoints = reader.List(ChainState.CheckpointsMax, Checkpoint.BytesExact + 4, (ref r) =>

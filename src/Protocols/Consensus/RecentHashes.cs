@@ -8,6 +8,8 @@ sealed class RecentHashes(int max)
     readonly HashSet<Bytes32> _all = [];
     readonly Queue<Bytes32> _order = new();
 
+    public int Count => _all.Count;
+
     public bool Contains(Bytes32 hash) => _all.Contains(hash);
 
     public void Add(Bytes32 hash)

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
@@ -8,6 +9,8 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
     : ICanonical<FrameBody>
 {
     internal const int BytesMin = 6 * 4;
+
+    RecordHash _requestsRoot;
 
     public static FrameBody Empty { get; } = new([], []);
 
@@ -22,6 +25,9 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
 
     /// <summary>Reports on the previous epoch, by ascending reporter.</summary>
     public IReadOnlyList<MeshReport> Mesh { get; init; } = [];
+
+    internal Bytes32 RequestsRoot => _requestsRoot.Of(this, static body => ListRoot.OfLeafHashes(
+        [.. body.Requests.Select(static (request, i) => ListRoot.LeafHash((uint)i, Canonical.ToArray(request)))]));
 
     public void Write(CanonicalWriter writer)
     {
@@ -48,6 +54,10 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
 public sealed record Frame(FrameHeader Header, FrameBody Body) : ICanonical<Frame>
 {
     internal const int BytesMin = FrameHeader.BytesMin + FrameBody.BytesMin;
+
+    /// <summary>The length of its encoding, found without encoding the requests.</summary>
+    internal int SizeBytes => Canonical.ToArray(this with { Body = Body with { Requests = [] } }).Length
+        + Body.Requests.Sum(static request => request.SizeBytes);
 
     public void Write(CanonicalWriter writer)
     {

@@ -61,8 +61,13 @@ public sealed record Request(
 {
     internal const int BytesMin = 32 + 1 + 8 + 4 + 32 + 16 + 8 + 32 + FrameLimits.SignatureBytes;
 
+    RecordHash _hash;
+
+    /// <summary>The length of its encoding.</summary>
+    internal int SizeBytes => BytesMin + Body.Length;
+
     /// <summary>H_qa/req(C(1-8)), which is also what is signed.</summary>
-    public Bytes32 RequestHash() => ChainHashes.Request.Of(WriteContent);
+    public Bytes32 RequestHash() => _hash.Of(this, static request => ChainHashes.Request.Of(request.WriteContent));
 
     /// <summary>Decodes the body; null if it is not a valid record of this type.</summary>
     public T? BodyAs<T>() where T : class, ICanonical<T> => Canonical.TryRead<T>(Body.Span, out var body) ? body : null;

@@ -12,11 +12,14 @@ namespace QuilActors.Protocols.Market;
 /// <param name="trail">Null if the node cannot prove who the voters are.</param>
 sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, ChainState state, VoterTrail? trail)
 {
-    ILookup<Bytes32, Coin>? _largestCoins;
+    CoinIndex? _coins;
 
     public FrameHeader Header => header;
 
     public ChainState State => state;
+
+    /// <summary>The index of this state, or of one from which it can be derived.</summary>
+    public CoinIndex Owners { private get; init; } = CoinIndex.Empty;
 
     public SeatTrail SeatTrail { get; init; } = SeatTrail.None;
 
@@ -59,7 +62,8 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
             return MarketWire.Encode(MarketReply.Opened, "the market has opened consensus; upgrade this program");
         var market = state.Market;
         var balance = new LightBalance(certificate, header, state.Coins.Root, state.RestRoot,
-            [.. CoinsOf(query.CoinOwner).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
+            [.. CoinsOf(query.CoinOwner).Take(MarketQuery.CoinsMax)
+                .Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
         return MarketWire.Encode(new MarketAnswer(balance, trail, state.LevelRoot, market.Summary,
             Prove(market.Escrows, query.Escrows), Prove(market.Offers, query.Offers),
             Prove(market.Deals, query.Deals))
@@ -73,15 +77,11 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
     /// requests do not, so their signer must at least own a coin.</summary>
     public bool Admits(Request request) => IMarketRequest.IsKind(request.Kind)
         || ((RequestKind)request.Kind is RequestKind.Transfer or RequestKind.Split or RequestKind.Merge
-            && state.Market.PrincipalOf(request.PublicKey) is { } key && CoinsOf(ChainHashes.AddressOf(key)).Any());
+            && state.Market.PrincipalOf(request.PublicKey) is { } key
+            && CoinsOf(ChainHashes.AddressOf(key)).Count > 0);
 
-    IEnumerable<Coin> CoinsOf(Bytes32 owner)
-    {
-        if (owner.IsZero)
-            return [];
-        _largestCoins ??= state.Coins.OrderByDescending(static coin => coin.Amount).ToLookup(static coin => coin.Owner);
-        return _largestCoins[owner].Take(MarketQuery.CoinsMax);
-    }
+    CoinSet CoinsOf(Bytes32 owner)
+        => owner.IsZero ? CoinSet.None : (_coins ??= Owners.At(state.Coins)).Of(owner);
 
     static List<ProvedRange<T>> Prove<T>(MerkleMap<T> map, IReadOnlyList<MapKeys> ranges)
         where T : class, ICanonical<T>

@@ -262,7 +262,8 @@ public sealed class ProofChainTests
             ChainCodecs.Register(_system);
             _listener = _system.ActorOf(NodeProps.Of(() => new Listener(_told)));
             var log = HasLog ? _system.ActorOf(NodeProps.Of(() => new BranchLog(_settings))) : ActorRefs.Nobody;
-            _chain = _system.ActorOf(NodeProps.Of(() => new ProofChain(_settings, _rules, _line, _listener, log)));
+            _chain = _system.ActorOf(
+                NodeProps.Of(() => new ProofChain(_settings, _rules, _line, _listener, log, ActorRefs.Nobody)));
             _engine.Settle();
         }
 

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Commitments;
 
@@ -49,6 +50,36 @@ public sealed class MerkleMapTests
             if (proof.Steps.Count > 1)
                 Assert.Null(new MapProof([.. proof.Steps.Reverse()]).RootOf(pair.Key, pair.Value.Hash));
         });
+    }
+
+    [Fact]
+    public void A_batch_gives_the_map_that_its_changes_give_one_by_one()
+    {
+        for (var seed = 0; seed < Tier.Count(fast: 20, all: 200, soak: 5_000); seed++)
+        {
+            var random = new Random(seed);
+            var map = new MerkleMap<Named>(static named => named.Hash);
+            for (var round = 0; round < 10; round++)
+            {
+                (Bytes32 Key, Named? Value)[] changes = [.. Enumerable.Range(0, random.Next(60))
+                    .Select(_ => random.Next(2) == 0 ? Any(random) : Alike(random))
+                    .Concat(map.Where(_ => random.Next(4) == 0).Select(static named => named.Key)).Distinct()
+                    .Select(key => (key, random.Next(5) < 2 ? null : new Named(key, Any(random))))];
+                var single = changes.Aggregate(map, static (before, change)
+                    => change.Value is null ? before.Without(change.Key) : before.With(change.Key, change.Value));
+                map = map.With(changes);
+                Assert.Equal(single, map);
+                Assert.Equal(single.Root, map.Root);
+                Assert.Equal(MapRoot.Of(map.Select(static named => (named.Key, named.Hash))), map.Root);
+            }
+        }
+
+        static Bytes32 Alike(Random random)
+        {
+            var key = new byte[32];
+            key[random.Next(32)] = (byte)random.Next(4);
+            return new Bytes32(key);
+        }
     }
 
     static Bytes32 Any(Random random)

@@ -35,8 +35,8 @@ public sealed class VoucherRulesTests
     {
         var request = new PricedRequest(new ReleaseAllowance(_account.Key, _holder.Key, 0, Allowance))
             .ToRequest(default, 0, 1, _account.Key);
-        Assert.False(MarketRules.IsWellFormed(request, ChainLevel.Resilience, SignatureScheme.Ed25519));
-        Assert.True(MarketRules.IsWellFormed(request, ChainLevel.Longevity, SignatureScheme.Ed25519));
+        Assert.False(MarketRules.IsWellFormed(request, ChainLevel.Resilience));
+        Assert.True(MarketRules.IsWellFormed(request, ChainLevel.Longevity));
     }
 
     [Fact]
@@ -72,7 +72,8 @@ public sealed class VoucherRulesTests
         Assert.Equal(RequestResult.NotAuthorized, _market.Send(_account, redeem));
 
         static bool IsWellFormed(Request request, int level = ChainLevel.Resilience)
-            => MarketRules.IsWellFormed(request, level, SignatureScheme.Ed25519);
+            => MarketRules.IsWellFormed(request, level)
+                && !MarketRules.HasBadSignature(request, SignatureScheme.Ed25519);
     }
 
     [Fact]

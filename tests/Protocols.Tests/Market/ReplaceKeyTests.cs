@@ -4,7 +4,6 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ownership;
-using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Tests.Consensus;
 
 namespace QuilActors.Protocols.Tests.Market;
@@ -83,8 +82,7 @@ public sealed class ReplaceKeyTests
     public void It_needs_the_level_an_escrow_and_the_signature_of_the_new_key()
     {
         var request = Replace(Owner, 1, _second);
-        Assert.False(
-            MarketRules.IsWellFormed(_market.Sign(_second, request), ChainLevel.Market, SignatureScheme.Ed25519));
+        Assert.False(MarketRules.IsWellFormed(_market.Sign(_second, request), ChainLevel.Market));
         Assert.Equal(RequestResult.NotAuthorized, _market.Send(_account, request));
         _market.Apply(_account, new WithdrawEscrow(TestMarket.Wealth, 0));
         Assert.Equal(RequestResult.EscrowTooLow, _market.Send(_second, request));

@@ -35,11 +35,13 @@ public sealed record LightBalance(
 
     /// <param name="final">The source of the certificate.</param>
     public static LightBalance Of(FinalityCertificate certificate, FrameNode final, Bytes32 owner)
+        => OfCoins(certificate, final, CoinIndex.Empty.At(final.State.Coins).Of(owner));
+
+    internal static LightBalance OfCoins(FinalityCertificate certificate, FrameNode final, CoinSet coins)
     {
         var state = final.State;
         return new LightBalance(certificate, final.Header, state.Coins.Root, state.RestRoot,
-            [.. state.Coins.Where(coin => coin.Owner == owner).OrderByDescending(static coin => coin.Amount)
-                .Take(CoinsMax).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
+            [.. coins.Take(CoinsMax).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
     }
 
     /// <summary>Why the proof is invalid; null if it is valid.</summary>

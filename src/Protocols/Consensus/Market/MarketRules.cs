@@ -25,16 +25,19 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
     public static MarketRules Trial(FrameNode head, ConsensusProfile profile)
         => new(head.State, head.Number + 1, profile, new CoinRules(head.State, head.Number + 1));
 
-    /// <summary>The checks that a request must pass to be in a frame, apart from its own signature.</summary>
-    public static bool IsWellFormed(Request request, int level, SignatureScheme signatures)
-        => IMarketRequest.Of(request) is { } body && level >= LevelOf(body) && body switch
-        {
-            CommitManifest commit => commit.Manifest.IsSignedBy(
-                commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, signatures),
-            RegisterValidator register => register.ProvesPossession(request.Filter, request.PublicKey, signatures),
-            Redeem redeem => redeem.Voucher.IsSigned(request.Filter, signatures),
-            _ => true,
-        };
+    /// <summary>The checks that a request must pass to be in a frame, apart from its signatures.</summary>
+    public static bool IsWellFormed(Request request, int level)
+        => IMarketRequest.Of(request) is { } body && level >= LevelOf(body);
+
+    /// <summary>Whether a signature inside the request's body is invalid.</summary>
+    public static bool HasBadSignature(Request request, SignatureScheme signatures) => IMarketRequest.Of(request) switch
+    {
+        CommitManifest commit => !commit.Manifest.IsSignedBy(
+            commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, signatures),
+        RegisterValidator register => !register.ProvesPossession(request.Filter, request.PublicKey, signatures),
+        Redeem redeem => !redeem.Voucher.IsSigned(request.Filter, signatures),
+        _ => false,
+    };
 
     /// <summary>Credits the pools with their shares of the frame's reward. This precedes the frame's requests.</summary>
     public void Credit(FrameReward reward)

@@ -21,6 +21,10 @@ public sealed class RequestPool(
     /// how many variants are relayed.</summary>
     internal const ulong ReplaceFrames = 8;
 
+    /// <summary>New coins in a frame of this leader. A frame's time and the state's growth depend on these, not on its
+    /// bytes. This is policy, not a validity rule.</summary>
+    internal const int NewCoinsMax = 10_000;
+
     readonly Dictionary<MarketSlot, Waiting> _bySlot = [];
     readonly Dictionary<Bytes32, Waiting> _byHash = [];
     readonly Dictionary<Bytes32, int> _byPayer = [];
@@ -57,13 +61,12 @@ public sealed class RequestPool(
         var others = _byPayer.GetValueOrDefault(PayerOf(request));
         if (_byHash.ContainsKey(hash) || (chargesFees && others >= (request.Fee == 0 ? FreeMax : PerCoinMax)))
             return false;
-        var waiting = new Waiting(
-            request, hash, Canonical.ToArray(request).Length, WorthOf(request), _arrivals++, slot);
+        var waiting = new Waiting(request, hash, CoinRules.NewCoinsOf(request), WorthOf(request), _arrivals++, slot);
         if (slot is not null)
             _bySlot[slot] = waiting;
         _order.Add(_byHash[hash] = waiting);
         _byPayer[PayerOf(request)] = others + 1;
-        Bytes += waiting.SizeBytes;
+        Bytes += request.SizeBytes;
         while (_order.Count > requestsMax || Bytes > bytesMax)
             Remove(_order.Min!.Hash);
         return _byHash.ContainsKey(hash);
@@ -80,7 +83,7 @@ public sealed class RequestPool(
             _bySlot.Remove(slot);
         if (--_byPayer[PayerOf(waiting.Request)] == 0)
             _byPayer.Remove(PayerOf(waiting.Request));
-        Bytes -= waiting.SizeBytes;
+        Bytes -= waiting.Request.SizeBytes;
     }
 
     /// <summary>Drops expired requests.</summary>
@@ -101,22 +104,23 @@ public sealed class RequestPool(
         if (first is not null)
         {
             chosen[first.RequestHash()] = first;
-            bytesLeft -= Canonical.ToArray(first).Length;
+            bytesLeft -= first.SizeBytes;
         }
-        var (number, revealsLeft) = (parent.Number + 1, FrameLimits.RevealsMax);
+        var (number, revealsLeft, coinsLeft) = (parent.Number + 1, FrameLimits.RevealsMax, NewCoinsMax);
         var market = _bySlot.Count > 0 && parent.State.Level >= ChainLevel.Market
             ? new MarketAdmission(parent, Profile) : null;
-        foreach (var (request, hash, bytes, _, _, slot) in _order.OrderByDescending(static one => one.Worth).ToArray())
+        foreach (var (request, hash, coins, _, _, slot) in _order.OrderByDescending(static one => one.Worth).ToArray())
         {
             if (chosen.Count == FrameLimits.RequestsMax)
                 break;
             if (request.Expires < number || request.Expires - number > FrameLimits.ExpiryFramesMax
-                || bytes > bytesLeft || ChainRules.WasIncluded(parent, request, hash)
+                || request.SizeBytes > bytesLeft || coins > coinsLeft || ChainRules.WasIncluded(parent, request, hash)
                 || ChainRules.IsRetired(request, parent.State)
                 || (request.Kind == (byte)RequestKind.PcasReveal && revealsLeft-- <= 0)
                 || (slot is not null && !Passes(market?.Try(request), hash)))
                 continue;
-            bytesLeft -= bytes;
+            bytesLeft -= request.SizeBytes;
+            coinsLeft -= coins;
             chosen[hash] = request;
         }
         return [.. chosen.Values];
@@ -143,7 +147,7 @@ public sealed class RequestPool(
 
     static Bytes32 PayerOf(Request request) => request.Fee == 0 ? request.PublicKey : request.FeeCoin;
 
-    sealed record Waiting(Request Request, Bytes32 Hash, int SizeBytes, UInt128 Worth, long Arrival, MarketSlot? Slot);
+    sealed record Waiting(Request Request, Bytes32 Hash, int NewCoins, UInt128 Worth, long Arrival, MarketSlot? Slot);
 
     sealed record MarketSlot(RequestKind Kind, Bytes32 Signer, Bytes32 Subject);
 }

@@ -168,7 +168,10 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
                 Requests.Remove(request.RequestHash());
         }
         foreach (var request in change.Undone.SelectMany(node => node.Frame.Body.Requests))
-            Requests.Add(request);
+        {
+            if (!ChainRules.WasIncluded(Head, request, request.RequestHash()))
+                Requests.Add(request);
+        }
         Requests.Forget(Head.Number);
     }
 

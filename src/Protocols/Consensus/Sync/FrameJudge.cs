@@ -11,7 +11,11 @@ namespace QuilActors.Protocols.Consensus;
 public abstract record FrameDecision;
 
 /// <summary>Verify the VDF proof of this header. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
-public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision;
+public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision
+{
+    /// <summary>The frame's requests. The host may verify their signatures before it replies.</summary>
+    internal IReadOnlyList<Request> Requests { get; init; } = [];
+}
 
 /// <summary>Verify the VDF proof of a frame's seed step. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
 sealed record CheckSeedStep(Bytes32 HeaderHash, SeedStep Step) : FrameDecision;
@@ -295,7 +299,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         else
         {
             judged.Stage = Stage.Proof;
-            _decisions.Enqueue(new CheckProof(judged.Key, header));
+            _decisions.Enqueue(new CheckProof(judged.Key, header) { Requests = judged.Frame.Body.Requests });
         }
     }
 
@@ -304,7 +308,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         var (number, head) = (orphan.Header.Number, reel.Head.Number);
         if (number <= head + ConsensusLimits.OrphanHorizonFrames
             && number + ConsensusLimits.OrphanHorizonFrames >= head && rules.IsPlausible(orphan.Header, reel.Head))
-            _orphans.Add(orphan.Frame, Canonical.ToArray(orphan.Frame).Length);
+            _orphans.Add(orphan.Frame, orphan.Frame.SizeBytes);
         if (!_inProgress.Values.Any(other => other.Selector == orphan.Header.ParentSelector))
             _decisions.Enqueue(new ParentMissing(number, orphan.Source));
         End(orphan, Verdict.Ignore, reason: "its parent is unknown");

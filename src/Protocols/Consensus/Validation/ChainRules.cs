@@ -19,8 +19,7 @@ public readonly record struct HeaderVerdict(FrameReject Reject, Instant? HoldUnt
 public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme? signatures = null)
 {
     readonly SignatureScheme _signatures = signatures ?? SignatureScheme.Ed25519;
-    VoterSet? _provers;
-    byte[] _proof = [];
+    ValidProof? _lastProof;
 
     /// <summary>Slots that a frame waits for the pulse it names.</summary>
     const int MasterHoldSlots = 2;
@@ -35,6 +34,10 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     public BranchVotes Votes { get; } = new(genesis, signatures ?? SignatureScheme.Ed25519);
 
     public MemberRules Members { get; } = new(genesis, signatures ?? SignatureScheme.Ed25519);
+
+    internal VerifiedRequests Verified { get; } = new(signatures ?? SignatureScheme.Ed25519);
+
+    internal ExecutionCache Executions { get; } = new(genesis);
 
     /// <summary>Frame 0.</summary>
     /// <param name="masters">Must contain pulse 0.</param>
@@ -98,16 +101,22 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     public FrameReject TryJoin(FrameNode parent, Frame frame, IPulses masters, out FrameNode? node)
     {
         node = null;
+        var reject = CheckRequests(frame.Body.Requests, parent);
+        return reject == FrameReject.None ? TryRejoin(parent, frame, masters, out node) : reject;
+    }
+
+    /// <summary>The same for a frame from this node's journal. Its requests were checked on arrival, and the header's
+    /// root shows that they are unchanged.</summary>
+    internal FrameReject TryRejoin(FrameNode parent, Frame frame, IPulses masters, out FrameNode? node)
+    {
+        node = null;
         var (header, body) = frame;
-        var reject = CheckRequests(body.Requests, parent);
-        if (reject == FrameReject.None && !IsWorkValid(body.Work, parent))
-            reject = FrameReject.BadWork;
-        if (reject == FrameReject.None && !Mesh.AreValid(body.Mesh, parent))
-            reject = FrameReject.BadMesh;
-        if (reject != FrameReject.None)
-            return reject;
-        var execution = Execution.Before(parent, header.MasterNumber, masters, genesis, Members);
-        reject = CheckRoots(header, Contents(parent, body, execution.State));
+        if (!IsWorkValid(body.Work, parent))
+            return FrameReject.BadWork;
+        if (!Mesh.AreValid(body.Mesh, parent))
+            return FrameReject.BadMesh;
+        var execution = Executions.Before(parent, header.MasterNumber, masters, Members);
+        var reject = CheckRoots(header, Contents(parent, body, execution.State));
         if (reject != FrameReject.None)
             return reject;
         if (Votes.Count(execution.State, body.Votes) is not { } state)
@@ -125,8 +134,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         var opening = OpeningMilliseconds(parent, prover);
         Invariant.Require(opening is not null, "only an Active member drafts a frame");
         var masterNumber = Math.Max(masters.Newest.Number, parent.Header.MasterNumber);
-        var roots = Contents(
-            parent, body, Execution.Before(parent, masterNumber, masters, genesis, Members).State);
+        var roots = Contents(parent, body, Executions.Before(parent, masterNumber, masters, Members).State);
         return new Frame(
             new FrameHeader(
                 genesis.Filter, parent.Number + 1, parent.Selector, masterNumber,
@@ -141,8 +149,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     public FrameReject CheckRequest(Request request, FrameNode parent)
         => request.Filter == genesis.Filter && request.FeeCoin.IsZero == (request.Fee == 0)
             && request.Expires > parent.Number && request.Expires - parent.Number - 1 <= FrameLimits.ExpiryFramesMax
-            && !IsRetired(request, parent.State) && HasBodyOfItsKind(request, parent)
-            && WorkRules.IsSigned(request.PublicKey, request.RequestHash(), request.Signature.Span)
+            && !IsRetired(request, parent.State) && HasBodyOfItsKind(request, parent) && Verified.IsSigned(request)
             ? FrameReject.None
             : FrameReject.BadRequest;
 
@@ -172,9 +179,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
 
     /// <summary>Whether a branch that ends in <paramref name="parent"/> has included a request.</summary>
     public static bool WasIncluded(FrameNode parent, Request request, Bytes32 hash)
-        => parent.State.Seen.Contains((request.Expires, hash))
-            || parent.Pending.Any(frame => frame.Requests.Any(
-                included => included.PublicKey == request.PublicKey && included.RequestHash() == hash));
+        => parent.State.Seen.Contains((request.Expires, hash)) || parent.Pending.Any(frame => frame.Includes(hash));
 
     /// <summary>Validators have no shards, so requests about them end when consensus opens.</summary>
     internal static bool IsRetired(Request request, ChainState state)
@@ -188,7 +193,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         ? request.Fee == 0 && request.BodyAs<ShardUpdate>() is not null
         : request.Kind == (byte)RequestKind.Reshard ? request.Fee == 0 && request.BodyAs<Reshard>() is not null
         : Ticket.IsKindOf(request) ? TicketRules.IsWellFormed(request, Profile)
-        : IMarketRequest.IsKind(request.Kind) ? MarketRules.IsWellFormed(request, parent.State.Level, _signatures)
+        : IMarketRequest.IsKind(request.Kind) ? MarketRules.IsWellFormed(request, parent.State.Level)
         : SeedStep.IsKindOf(request) ? SeedRules.IsDue(request, parent, Profile)
         : LevelFork.IsKindOf(request)
             ? request.Fee == 0 && request.BodyAs<LevelFork>()?.IsValid(parent, genesis, _signatures) == true
@@ -206,12 +211,12 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             is not { Voters: var voters })
             return true;
         var bytes = Canonical.ToArray(proof);
-        if (_provers?.Equals(voters) == true && _proof.AsSpan().SequenceEqual(bytes))
+        if (_lastProof is var (provers, known) && provers.Equals(voters) && known.AsSpan().SequenceEqual(bytes))
             return true;
         var set = new VoterSet(genesis, _signatures, voters);
         if (!set.IsValid(proof))
             return false;
-        (_provers, _proof) = (set, bytes);
+        _lastProof = new ValidProof(set, bytes);
         return true;
     }
 
@@ -262,15 +267,12 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
 
     /// <summary>Whether the body is the one that the header commits to. This needs no parent.</summary>
     internal static FrameReject CheckBody(Frame frame)
-        => frame.Header.RequestsRoot != RequestsRoot(frame.Body) ? FrameReject.WrongRequestsRoot
+        => frame.Header.RequestsRoot != frame.Body.RequestsRoot ? FrameReject.WrongRequestsRoot
             : frame.Header.WorkRoot != WorkRoot(frame.Body) ? FrameReject.WrongWorkRoot
             : FrameReject.None;
 
     static Roots Contents(FrameNode parent, FrameBody body, ChainState state) => new(
-        RequestsRoot(body), state.StateRoot, WorkRoot(body), state.ScoreRoot, state.Ring.Root, parent.Headers.Root);
-
-    static Bytes32 RequestsRoot(FrameBody body)
-        => ListRoot.Of([.. body.Requests.Select(request => (ReadOnlyMemory<byte>)Canonical.ToArray(request))]);
+        body.RequestsRoot, state.StateRoot, WorkRoot(body), state.ScoreRoot, state.Ring.Root, parent.Headers.Root);
 
     static Bytes32 WorkRoot(FrameBody body) => ListRoot.Of([.. Items(2, body.Work), .. Items(3, body.Votes),
         .. Items(4, body.Members), .. Items(5, body.Evidence), .. Items(6, body.Mesh)]);
@@ -345,6 +347,9 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         next.Append(header.HeaderHash().ToArray());
         return next;
     }
+
+    /// <summary>One object, because the pool and the frames are validated on different threads.</summary>
+    sealed record ValidProof(VoterSet Voters, byte[] Certificate);
 
     readonly record struct Roots(
         Bytes32 Requests, Bytes32 State, Bytes32 Work, Bytes32 Score, Bytes32 Ring, Bytes32 Mmr);

@@ -8,12 +8,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Delayed execution of frames. A frame's requests run in ascending H_qa/order(beacon || requestHash),
-/// with the <see cref="FrameBeacon"/> of pulse p + D_o, once that pulse exists.</summary>
+/// with the <see cref="FrameBeacon"/> of pulse p + D_o, once that pulse exists. An instance does not change after it has
+/// been returned, so the <see cref="ExecutionCache"/> can share it.</summary>
 sealed class Execution
 {
-    readonly List<ShardCommit> _committed = [];
-    readonly List<ExecutedRequest> _executed = [];
-    readonly IPulses _masters;
     readonly Genesis _genesis;
     readonly ConsensusProfile _profile;
 
@@ -22,10 +20,13 @@ sealed class Execution
     ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>> _used =
         ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>>.Empty;
     ImmutableQueue<PendingFrame> _pending;
+    List<ShardCommit> _committed = [];
+    List<ExecutedRequest> _executed = [];
 
-    Execution(FrameNode parent, IPulses masters, Genesis genesis)
+    /// <summary>Begins the execution for a child of <paramref name="parent"/>.</summary>
+    public Execution(FrameNode parent, Genesis genesis)
     {
-        (_masters, _genesis, _profile, _number) = (masters, genesis, genesis.Profile, parent.Number + 1);
+        (_genesis, _profile, _number) = (genesis, genesis.Profile, parent.Number + 1);
         State = parent.StateForChild(_profile);
         _pending = parent.Pending;
     }
@@ -45,24 +46,38 @@ sealed class Execution
     /// <summary>The pulses that the execution used.</summary>
     public FramePulses Pulses => new(_used);
 
-    /// <summary>Executes what is due for a child of <paramref name="parent"/> that names pulse
-    /// <paramref name="masterNumber"/>, which is known.</summary>
-    public static Execution Before(
-        FrameNode parent, ulong masterNumber, IPulses masters, Genesis genesis, MemberRules members)
+    /// <summary>The pulse that orders the oldest pending frame.</summary>
+    ulong Ordering => _pending.Peek().MasterNumber + _profile.OrderDelayPulses;
+
+    public bool IsDueAt(ulong masterNumber) => !_pending.IsEmpty && Ordering <= masterNumber;
+
+    /// <summary>Whether the pulses that it used are among these.</summary>
+    public bool AgreesWith(IPulses masters)
+        => _used.All(used => masters.TryGetY(used.Key, out var y) && y.Span.SequenceEqual(used.Value.Span));
+
+    /// <summary>Executes the oldest pending frame, which is due.</summary>
+    public Execution Next(IPulses masters)
     {
-        var run = new Execution(parent, masters, genesis);
-        run.MasterOutputY = run.Use(masterNumber);
-        while (!run._pending.IsEmpty)
-        {
-            var frame = run._pending.Peek();
-            var ordering = frame.MasterNumber + genesis.Profile.OrderDelayPulses;
-            if (ordering > masterNumber)
-                break;
-            run.Execute(frame, FrameBeacon.Of(run.Use(ordering), frame.Salt));
-            run._pending = run._pending.Dequeue();
-        }
+        var (run, frame) = (Fork(), _pending.Peek());
+        run.Execute(frame, FrameBeacon.Of(run.Use(Ordering, masters), frame.Salt));
+        run._pending = _pending.Dequeue();
+        return run;
+    }
+
+    /// <summary>Completes the state of a child that names this pulse, when no pending frame is due any more.</summary>
+    public Execution Finish(FrameNode parent, ulong masterNumber, IPulses masters, MemberRules members)
+    {
+        var run = Fork();
+        run.MasterOutputY = run.Use(masterNumber, masters);
         run.ApplyDue(parent, members);
         return run;
+    }
+
+    Execution Fork()
+    {
+        var copy = (Execution)MemberwiseClone();
+        (copy._committed, copy._executed) = ([.. _committed], [.. _executed]);
+        return copy;
     }
 
     /// <summary>The changes that need no request. The members and their shards are frozen once consensus is open.
@@ -85,9 +100,9 @@ sealed class Execution
         State = ValidatorRules.Advance(State, parent.Frame, seeds.Of(_profile.Validators.EpochOf(_number)), _genesis);
     }
 
-    ReadOnlyMemory<byte> Use(ulong pulse)
+    ReadOnlyMemory<byte> Use(ulong pulse, IPulses masters)
     {
-        var known = _masters.TryGetY(pulse, out var y);
+        var known = masters.TryGetY(pulse, out var y);
         Invariant.Require(known, $"pulse {pulse} is known before a frame joins that needs it");
         _used = _used.SetItem(pulse, y);
         return y;
@@ -97,16 +112,15 @@ sealed class Execution
     {
         State = ValidatorPay.Credit(State, frame.Reward, frame.Leader);
         var shards = State.Shards;
-        var seen = State.Seen;
+        var seen = State.Seen.ToBuilder();
         var coins = new CoinRules(State, frame.Number, _profile.FeesAt(State));
         var market = new MarketRules(State, frame.Number, _profile, coins) { ExecutedIn = _number };
         market.Credit(frame.Reward);
         foreach (var (request, hash) in Ordered(frame.Requests, beacon))
         {
             var result = RequestResult.Duplicate;
-            if (!seen.Contains((request.Expires, hash)))
+            if (seen.Add((request.Expires, hash)))
             {
-                seen = seen.Add((request.Expires, hash));
                 result = RequestResult.BadShardUpdate;
                 if (market.Market.PrincipalOf(request.PublicKey) is null)
                     result = RequestResult.NotAuthorized;
@@ -134,11 +148,12 @@ sealed class Execution
             }
             _executed.Add(new ExecutedRequest(hash, frame.Number, result));
         }
-        while (!seen.IsEmpty && seen[0].Expires < frame.Number)
-            seen = seen.Remove(seen[0]);
+        while (seen.Count > 0 && seen.Min.Expires < frame.Number)
+            seen.Remove(seen.Min);
         var ring = State.Ring.WithProofResults(
             frame.Number, frame.Accepted, frame.Missed, ProofTurns.AreInForce(State));
-        State = State.With(frame.Number, shards, ring, Scored(coins.Scores, frame.Reward), seen, coins.Coins)
+        State = State
+            .With(frame.Number, shards, ring, Scored(coins.Scores, frame.Reward), seen.ToImmutable(), coins.Coins)
             .With(State.Successions.Aged(frame.Number)).With(market.Market).With(market.Validators);
     }
 

@@ -1,0 +1,52 @@
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Systems;
+using QuilActors.Actors.Topics;
+using QuilActors.Protocols.BlossomSub;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+
+namespace QuilActors.Actors.Chain;
+
+/// <summary>A request from gossip whose signatures are valid. Answer: <see cref="Validated"/>.</summary>
+sealed record SignedCandidate(Candidate Candidate, Request Request);
+
+/// <summary>A <see cref="SubmitRequest"/> whose signatures are valid.</summary>
+sealed record SignedSubmission(Request Request);
+
+/// <summary>Puts the requests of a frame into the cache, up to the first invalid one.</summary>
+/// <param name="Then">The answer.</param>
+sealed record VerifyRequests(IReadOnlyList<Request> Requests, object Then);
+
+/// <summary>filter-&lt;id&gt;/requests and reel/requests: verifies the signatures of requests on its own thread, so
+/// that its parent finds them in <see cref="VerifiedRequests"/>. The pool and the frames each have one, so a frame does
+/// not wait behind a burst of gossip.</summary>
+sealed class RequestVerifier : ReceiveActor
+{
+    RequestVerifier(VerifiedRequests verified)
+    {
+        Receive<Candidate>(candidate =>
+        {
+            if (Canonical.TryRead<Request>(candidate.Data.Span, out var request) && verified.IsSigned(request))
+                Context.Parent.Forward(new SignedCandidate(candidate, request));
+            else
+                Sender.Tell(new Validated(candidate.Ticket, Verdict.Reject));
+        });
+        Receive<SubmitRequest>(submit =>
+        {
+            if (verified.IsSigned(submit.Request))
+                Context.Parent.Forward(new SignedSubmission(submit.Request));
+            else
+                Sender.Tell(new RequestRefused(
+                    submit.Request.RequestHash(), "the request is not valid: it has a wrong signature"));
+        });
+        Receive<VerifyRequests>(frame =>
+        {
+            _ = frame.Requests.All(verified.IsSigned);
+            Sender.Tell(frame.Then);
+        });
+    }
+
+    public static Props Props(VerifiedRequests verified)
+        => NodeProps.Of(() => new RequestVerifier(verified)).WithDispatcher(NodeSystem.PinnedDispatcher);
+}
