@@ -83,7 +83,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
             await WriteAsync(1);
             var before = await OpsAsync();
             _faulty.PagesUntilHang = crashes + 1;
-            await GoOnAsync(async () => _faulty.PagesUntilHang == 0 || await SnapshotAsync() is not null);
+            await GoOnAsync(async () => await SnapshotAsync() is not null);
             await StartAsync(losesLsm);
             Assert.Equal(before, await OpsAsync());
         }
@@ -314,16 +314,22 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
 
     Task RunFramesAsync(int count) => GoOnAsync(() => Task.FromResult(count-- <= 0));
 
-    // A shard whose write hangs answers nothing, so the frames end there.
+    // A shard whose write hangs answers nothing, so the frames end there. None may follow the return: it would start
+    // a snapshot in the restarted node.
     async Task GoOnAsync(Func<Task<bool>> until)
     {
         var hang = _faulty.NextHang;
         for (var tries = 1; ; tries++)
         {
+            using var limit = new CancellationTokenSource(Hang.Limit);
             try
             {
-                await await Task.WhenAny(hang,
-                    PastTests.GoOnAsync(_cluster, _cluster.Chain!, async () => hang.IsCompleted || await until()));
+                while (!hang.IsCompleted && !await until())
+                {
+                    limit.Token.ThrowIfCancellationRequested();
+                    PastTests.PublishFrame(_cluster, _cluster.Chain!);
+                    await await Task.WhenAny(hang, Node.AskShardsAsync<ShardList>(new GetShards()));
+                }
                 return;
             }
             catch (Akka.Actor.AskTimeoutException) when (tries < 20)

@@ -47,16 +47,21 @@ public sealed class PastTests
         while (!await until())
         {
             limit.Token.ThrowIfCancellationRequested();
-            var committed = new List<ShardEntryCommitted>();
-            while (chain.TryNext(out var request))
-            {
-                Assert.True(Canonical.TryRead<ShardUpdate>(request!.Body.Span, out var update));
-                committed.Add(new ShardEntryCommitted(update.Entry, update.Cut, update.BaseFrame, cluster.Frame + 1));
-                chain.Commit(committed[^1]);
-            }
-            cluster.Publish(ChainProbe.Head(++cluster.Frame, [.. committed]));
+            PublishFrame(cluster, chain);
             foreach (var node in Enumerable.Range(0, cluster.Members.Count).Where(node => cluster[node].IsUp))
                 await cluster[node].AskShardsAsync<ShardList>(new GetShards());
         }
+    }
+
+    internal static void PublishFrame(TestCluster cluster, ChainProbe chain)
+    {
+        var committed = new List<ShardEntryCommitted>();
+        while (chain.TryNext(out var request))
+        {
+            Assert.True(Canonical.TryRead<ShardUpdate>(request!.Body.Span, out var update));
+            committed.Add(new ShardEntryCommitted(update.Entry, update.Cut, update.BaseFrame, cluster.Frame + 1));
+            chain.Commit(committed[^1]);
+        }
+        cluster.Publish(ChainProbe.Head(++cluster.Frame, [.. committed]));
     }
 }
