@@ -51,10 +51,12 @@ sealed partial class BuildahLog(RewrittenDockerfile file, Version buildah)
                 ? step.Value + origin.Text : line;
         }
         if (line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
+        {
             NoteFailed(line[ErrorStart.Length..]);
-        // The error quotes the whole instruction, with the line breaks of its script.
-        if (IsRewritten && line.StartsWith(ErrorStart, StringComparison.OrdinalIgnoreCase))
-            _errorLinesLeft = _written!.Json?.Sum(static word => word.Count('\n')) ?? 0;
+            // The error quotes the whole instruction, with the line breaks of its script.
+            if (IsRewritten)
+                _errorLinesLeft = _written!.Json?.Sum(static word => word.Count('\n')) ?? 0;
+        }
         if (_errorLinesLeft is null)
             return line;
         if (_errorLinesLeft-- > 0)

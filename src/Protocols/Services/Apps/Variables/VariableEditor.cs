@@ -16,8 +16,10 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     AppManifest Manifest => field ??= _app is null ? new() { Name = name } : AppRows.Manifest(tx, _app);
 
+    IReadOnlyDictionary<string, ListedVariable> Present => field ??= _list.Present();
+
     IReadOnlyDictionary<string, string> BuildOnly
-        => AppSource.Find(tx, name)?.Variables ?? new Dictionary<string, string>();
+        => field ??= AppSource.Find(tx, name)?.Variables ?? new Dictionary<string, string>();
 
     /// <param name="sparesBuildOnly">Whether a removal leaves a value that only builds have, as that of a secret does.
     /// </param>
@@ -47,7 +49,7 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     ListedVariable EntryOf(string variable, VariableSetting setting)
     {
-        var old = _list.Present().GetValueOrDefault(variable);
+        var old = Present.GetValueOrDefault(variable);
         var value = setting.Value ?? PresentValueOf(variable, old);
         var isForBuilds = setting.ForBuilds ?? old?.IsForBuilds
             ?? (setting.Value is null && BuildOnly.ContainsKey(variable));
@@ -71,7 +73,7 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     ListedVariable RemovalOf(string variable, bool sparesBuildOnly)
     {
-        var old = _list.Present().GetValueOrDefault(variable);
+        var old = Present.GetValueOrDefault(variable);
         var dropsBuildOnly = !sparesBuildOnly && BuildOnly.ContainsKey(variable);
         return old is not null || dropsBuildOnly || Secrets.ContainsKey(variable)
             ? new(null, dropsBuildOnly || old?.IsForBuilds == true, tx.NextNumber(), Secrets.ContainsKey(variable))
