@@ -91,6 +91,28 @@ public sealed class VisitorTests : IDisposable
         Assert.Contains(PeersOf(node), peer => peer.Id == seat.Identity.PeerId);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_is_full_of_strangers_makes_room_for_a_member(bool dialsIt)
+    {
+        var (node, member) = (Start(new() { PeersMax = 2 }), Start(new()));
+        node.Net.Tell(new MakeRoomFor([member.Identity.PeerId]));
+        for (var i = 0; i < 6; i++)
+        {
+            Connect(Start(new()), node);
+            if (i == 2 && dialsIt)
+            {
+                node.Net.Tell(new DialOnce(
+                    SimNetwork.AddressOf(member.Node).WithPeer(member.Identity.PeerId), default));
+            }
+            else if (i == 2)
+                Connect(member, node);
+        }
+        Assert.Equal(2, PeersOf(node).Count);
+        Assert.Contains(PeersOf(node), peer => peer.Id == member.Identity.PeerId);
+    }
+
     [Fact]
     public void Members_of_different_networks_share_only_the_protocols_that_allow_visitors()
     {

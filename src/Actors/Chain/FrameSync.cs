@@ -2,11 +2,13 @@ using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
@@ -77,7 +79,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
                 Sender.Tell(new SendResponse(new StatusReply(_sync.Own).ToArray()));
                 _sync.OnStatus(request.From, status.Status);
             }
-            else if (_sync.IsCredible(request.From)
+            else if (!_sync.LacksSeat(request.From)
                 || _quota.TryAdmit(request.From, IsValidator(request.From), QuotaBytes, _sync.Now))
                 answers.Forward(request);
             else
@@ -133,6 +135,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         var now = _sync.Now = Clock.Steady(Context.System);
         _sync.CalendarOffset = Clock.Now(Context.System) - now;
         _sync.Trusted = _settings.Trusted();
+        _sync.HasLostState = RollbackStatus.Of(Context.System).Verdict.Learners != StateParts.None;
         input(message);
         while (_sync.TryTake(out var effect))
             CarryOut(effect);

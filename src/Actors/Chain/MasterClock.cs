@@ -9,6 +9,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -26,7 +27,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     /// <summary>The size of the buffer for out-of-order pulses: the gossip lookahead plus one sync reply.</summary>
     const int ParkedMax = (int)ConsensusLimits.MasterAheadMax + FrameLimits.SyncFramesMax;
 
-    /// <summary>On an open chain, a peer's gossip may cost this many verifications at once, and per interval.</summary>
+    /// <summary>A stranger's gossip may cost this many verifications at once, and per interval.</summary>
     const int ChecksPerPeer = 8;
 
     readonly ChainSettings _settings;
@@ -297,7 +298,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
             Answer(candidate.Ticket, Sender, Verdict.Reject);
             return;
         }
-        if (_state.Validators.IsScheduled && frame.Number >= _line.Next
+        if (frame.Number >= _line.Next && !IsTrusted(candidate.From)
             && !_budget.TryTake(candidate.From, Clock.Steady(Context.System)))
         {
             Answer(candidate.Ticket, Sender, Verdict.Ignore);
@@ -314,6 +315,9 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         if (frame.Number >= _line.Next && frame.Number < _line.Next + ConsensusLimits.MasterAheadMax)
             _parked.Add(frame, isImported: false);
     }
+
+    bool IsTrusted(PeerId peer) => !_state.Validators.IsScheduled && peer.Ed25519Key() is { } key
+        && _state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)) is not null;
 
     void OnImport(ImportMasters import)
     {

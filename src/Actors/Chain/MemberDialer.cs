@@ -30,6 +30,8 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
         Receive<MemberStanding>(standing =>
         {
             _standing = standing;
+            net.Tell(new MakeRoomFor(
+                [.. standing.CurrentKeys.Select(static key => PeerId.FromEd25519(key.ToArray()))]));
             net.Tell(new GetPeers());
         });
         Receive<PeerList>(OnPeers);

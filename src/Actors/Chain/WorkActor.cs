@@ -335,7 +335,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         foreach (var summary in need.Missing.DistinctBy(summary => summary.BodyDigest))
         {
             var digest = summary.BodyDigest;
-            var peers = Askable(PeerOf(summary.Prover, need.Require.Challenge), need.Require.Source);
+            var peers = Askable(summary.Prover, need.Require.Challenge, need.Require.Source);
             need.Asked.Add(digest);
             Background.Pipe(
                 () => _settings.Net.Ask<object>(PeerProtocols.Sync.Request(peers[turn % peers.Count],
@@ -345,10 +345,16 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
-    /// <summary>The connected peers in order of preference: the prover, which keeps its bodies, then the frame's
-    /// sender.</summary>
-    List<PeerId> Askable(PeerId? prover, PeerId? source)
-        => [.. _peers.OrderBy(peer => peer == prover ? 0 : peer == source ? 1 : 2)];
+    /// <summary>The connected peers in order of preference: the prover, which keeps its bodies, the frame's sender,
+    /// and the other members.</summary>
+    List<PeerId> Askable(Bytes32 prover, FrameNode challenge, PeerId? source)
+    {
+        var keeper = PeerOf(prover, challenge);
+        return [.. _peers.OrderBy(peer => peer == keeper ? 0 : peer == source ? 1 : IsMember(peer) ? 2 : 3)];
+
+        bool IsMember(PeerId peer)
+            => peer.Ed25519Key() is { } key && PeerOf(ChainHashes.AddressOf(key), challenge) is not null;
+    }
 
     /// <summary>The prover's peer id; null if it is no member.</summary>
     static PeerId? PeerOf(Bytes32 prover, FrameNode challenge)

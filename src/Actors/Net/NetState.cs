@@ -68,6 +68,11 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     internal void Reserve(ImmutableHashSet<PeerId> peers) => _reserved = peers;
 
+    internal ImmutableHashSet<PeerId> Members { get; set; } = [];
+
+    /// <summary>Whether the peer is admitted at the limit of peers, in place of one that merely connected.</summary>
+    internal bool HasPriority(PeerId peer) => Dials.IsKept(peer) || Members.Contains(peer);
+
     internal bool IsReserved(PeerId peer) => _reserved?.Contains(peer) == true;
 
     /// <summary>Whether this node has open consensus, in which the peer has no part.</summary>

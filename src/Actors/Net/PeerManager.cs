@@ -65,6 +65,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<DialEnded>(OnVisitorDialEnded);
         Receive<TrustPeer>(trust => _state.Trust(trust.Peer, trust.IsTrusted));
         Receive<ReserveFor>(reserve => _state.Reserve(reserve.Peers));
+        Receive<MakeRoomFor>(room => _state.Members = room.Members);
         Receive<OpenChannel>(OnOpenChannel);
         Receive<SendFrame>(OnSendFrame);
         Receive<CloseChannel>(close => SessionOf(close.Peer)?.Forward(close));
@@ -160,7 +161,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Redial();
     }
 
-    /// <summary>At the limit, evicts the newest unconfigured inbound peer to admit a configured one. A visitor
+    /// <summary>At the limit, evicts the newest other inbound peer to admit a configured one or a member. A visitor
     /// evicts its oldest stranger for anyone, so that idle connections cannot lock its account out.</summary>
     bool HasRoomFor(PeerId peer)
     {
@@ -172,13 +173,14 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             Disconnect(oldest.Id, "too many peers");
             return true;
         }
-        if (!_state.Dials.IsKept(peer) || Peers
-            .Where(info => info.Source == PeerSource.Inbound && !_state.Dials.IsKept(info.Id))
-            .MaxBy(info => (info.ConnectedSince, info.Id)) is not { } stranger)
+        if (!_state.HasPriority(peer) || Dispensable is not { } stranger)
             return false;
         Disconnect(stranger.Id, "a kept peer needs its place");
         return true;
     }
+
+    PeerInfo? Dispensable => Peers.Where(info => info.Source == PeerSource.Inbound && !_state.HasPriority(info.Id))
+        .MaxBy(static info => (info.ConnectedSince, info.Id));
 
     /// <summary>Handles a connection to this process or to another node with our key. The latter is redialled to check
     /// whether it is still running.</summary>
@@ -252,7 +254,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         _visitors.Forget(info.Id);
         if (_sessions.TryGetValue(info.Id, out var up))
             Announce(up);
-        if (PeerCount > _state.Settings.PeersMax && !_state.Dials.IsKept(info.Id))
+        if (PeerCount > _state.Settings.PeersMax && !_state.HasPriority(info.Id))
             Disconnect(info.Id, "too many peers");
     }
 
@@ -401,7 +403,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         var address = dial.Addresses[0];
         if (address.Peer is { } peer && (peer == _state.Identity.PeerId || _infos.ContainsKey(peer)))
             Sender.Tell(new DialEnded(address, null));
-        else if (PeerCount >= _state.Settings.PeersMax && !(address.Peer is { } seat && _state.IsReserved(seat)))
+        else if (PeerCount >= _state.Settings.PeersMax && !(address.Peer is { } wanted
+            && (_state.IsReserved(wanted) || (_state.Members.Contains(wanted) && Dispensable is not null))))
             Sender.Tell(new DialEnded(address, "too many peers"));
         else if (_state.Dials.AddOnce(dial, Sender, Clock.Steady(Context.System)) is { } fault)
             Sender.Tell(new DialEnded(address, fault));

@@ -31,6 +31,9 @@ sealed record TrustPeer(PeerId Peer, bool IsTrusted = true);
 /// and give way at the limit of peers.</summary>
 sealed record ReserveFor(ImmutableHashSet<PeerId> Peers);
 
+/// <summary>To /user/net: at the limit of peers, other inbound peers give way to these members.</summary>
+sealed record MakeRoomFor(ImmutableHashSet<PeerId> Members);
+
 /// <summary>The peer manager's record of visitors: holders, and the nodes and clients of a market. They appear
 /// in no peer list or event, so they take no part in gossip, sync or clock agreement.</summary>
 sealed class Visitors(DialScheduler dials)

@@ -126,7 +126,8 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     {
         var isNews = _replies.GetValueOrDefault(peer).Stamp != reply.Stamp;
         _replies[peer] = reply;
-        if (!NeedsWitness)
+        // A stranger is no witness, but the only founder cannot tell one from a member that has joined since.
+        if (!NeedsWitness && (IsOnlyMember || _members!.Known.Contains(peer)))
             _firstReplyAt ??= now;
         _isBlank &= !IsAuthentic(reply.Stamp);
         if (ProvesLoss(reply.Stamp) && !_hasDuplicate)
@@ -180,7 +181,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     public StateVerdict Judge(TimeSpan now)
     {
-        if (NeedsWitness && _members?.Active.Any(HasHeard) == true)
+        if ((NeedsWitness ? _members?.Active : _members?.Known)?.Any(HasHeard) == true)
             _firstReplyAt ??= now;
         _isConfirmed = _members is not null && !AwaitsChain && !_isBlank && (_isConfirmed || HasHeardEnough(now));
         var check = _isConfirmed ? StateCheck.Confirmed

@@ -6,6 +6,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Tests.Chain;
 
@@ -90,6 +91,21 @@ public sealed class UnverifiedInputTests
 
         Assert.All(world.Nodes, peer => Assert.Equal(8, Enumerable.Range(0, 20).Count(_ => Verdict.Reject
             == Ask<Validated>(node, clock, new Candidate(0, "", default, peer.Identity.PeerId, forged)).Verdict)));
+    }
+
+    [Fact]
+    public void Before_that_only_strangers_have_a_budget_for_pulses()
+    {
+        using var world = new ChainWorld(2);
+        world.Start();
+        world.Run(5);
+        var (node, clock) = (world.Nodes[0], Child(world.Nodes[0], "master-clock"));
+        var forged = Canonical.ToArray(new MasterFrame(node.Status().MasterNumber + 1, default, 1, default));
+
+        Assert.Equal((20, 8), (Checked(world.Nodes[1].Identity.PeerId), Checked(PeerId.FromEd25519(new byte[32]))));
+
+        int Checked(PeerId peer) => Enumerable.Range(0, 20).Count(_ => Verdict.Reject
+            == Ask<Validated>(node, clock, new Candidate(0, "", default, peer, forged)).Verdict);
     }
 
     static IActorRef Child(ChainNode node, params string[] path) => ((IInternalActorRef)node.Consensus).GetChild(path);

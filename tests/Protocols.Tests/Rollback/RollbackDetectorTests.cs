@@ -42,6 +42,18 @@ public sealed class RollbackDetectorTests
     }
 
     [Fact]
+    public void A_stranger_confirms_nothing_until_the_chain_shows_that_it_is_a_member()
+    {
+        var (node, unknown) = (Start(), Samples.Bytes(9));
+        node.OnReply(unknown, default, default);
+        Assert.Equal(StateCheck.Local, node.Judge(10 * RollbackDetector.Grace).Check);
+
+        node.OnMembers(new([.. Keys, unknown], [.. Keys, unknown], 7));
+        Assert.Equal(StateCheck.Local, node.Judge(10 * RollbackDetector.Grace).Check);
+        Assert.Equal(StateCheck.Confirmed, node.Judge(11 * RollbackDetector.Grace).Check);
+    }
+
+    [Fact]
     public void The_marker_and_the_folder_reveal_a_loss_without_any_peer()
     {
         var node = Start();

@@ -138,7 +138,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     bool BelievesPeers => !Head!.State.Validators.IsOpen || Now - Head.Header.Timestamp > _slot * RecentSlots;
 
     /// <summary>A node that has forgotten a frame of its own could sign a second one on the same parent. Until its
-    /// state is confirmed it leads only where a peer has shown that no frame follows the head.</summary>
+    /// state is confirmed it leads only where a member has shown that no frame follows the head.</summary>
     bool MaySign => Verdict.IsTrusted(StateParts.Finality)
         || (Verdict.Check == StateCheck.Local && !Verdict.IsLearner(StateParts.Finality)
             && Sync.FramesBehind == 0 && (Sync.HasAnswer || _around.OtherMembers == 0));

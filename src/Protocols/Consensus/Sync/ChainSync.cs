@@ -34,6 +34,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     Instant _soughtSince;
     bool _replaysAll;
 
+    /// <summary>This node knows of no other member.</summary>
+    bool _isAlone;
+
     /// <summary>No peer still has the frames that this node needs next.</summary>
     bool _isStuck;
     Instant _pausedUntil;
@@ -53,6 +56,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>Null applies the rules of an open market everywhere.</summary>
     internal SnapshotTrust? Trust { get; init; }
 
+    /// <summary>The journal is missing or rolled back, so the network may have members that it does not name.</summary>
+    internal bool HasLostState { get; set; }
+
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
     /// <summary>When <see cref="OnDeadline"/> is due.</summary>
@@ -68,17 +74,18 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     {
         get
         {
-            var asked = _peers.Values.Where(peer => !peer.IsForeign).ToArray();
+            SyncPeer[] members = [.. _peers.Where(pair => IsMember(pair.Key) && !pair.Value.IsForeign)
+                .Select(static pair => pair.Value)];
+            var awaited = members.Length > 0 || _isAlone ? members : [.. Credible.Where(peer => !peer.IsForeign)];
             var best = Credible.Where(peer => !IsHeadKnown(peer.Status))
                 .Select(peer => peer.HeadToReach).DefaultIfEmpty().Max();
             var behind = _head is null || best <= _head.Number ? 0 : best - _head.Number;
-            var hasAnswer = asked.Any(peer => peer.Status is not null);
-            var settled = _head is not null && (asked.Length == 0 || hasAnswer);
+            var settled = _head is not null && (awaited.Length == 0 || awaited.Any(peer => peer.Status is not null));
             var state = _snapshotSearch is { } sought && _run is null && !SkipsHistory
                 ? new SyncState(settled, behind, sought.Text(_head!.Number + 1), _isStuck)
                 : new SyncState(settled, behind, !settled ? "asking peers for their heads"
                     : _run?.Text ?? (behind > AheadMin ? $"{behind} frames behind" : ""));
-            return state with { HasAnswer = hasAnswer };
+            return state with { HasAnswer = members.Any(peer => peer.Status is not null) };
         }
     }
 
@@ -88,10 +95,31 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     IEnumerable<SyncPeer> Credible => _peers.Where(pair => IsCredible(pair.Key)).Select(static pair => pair.Value);
 
-    /// <summary>Anyone can connect to an open ledger and claim to be ahead. That must neither keep this node from
-    /// leading, nor from syncing with a seat.</summary>
-    internal bool IsCredible(PeerId peer)
-        => Seats is not { } seats || (peer.Ed25519Key() is { } key && seats.Contains(key));
+    /// <summary>Anyone can connect and claim to be ahead. That must neither keep this node from leading, nor from
+    /// syncing with a member.</summary>
+    bool IsCredible(PeerId peer) => IsMember(peer) || NeedsStrangers;
+
+    /// <summary>Whether peers that are unknown here may be the only members left, since they joined after this node's
+    /// head. A node in that position could not lead without them, so they cannot make it worse.</summary>
+    bool NeedsStrangers => Seats is null && (!_isAlone || HasLostState || _head!.Number == 0)
+        && !_peers.Values.Any(static peer => peer is { IsMember: true, Status: not null });
+
+    bool IsMember(PeerId peer) => Seats is null ? Find(peer)?.IsMember == true : !LacksSeat(peer);
+
+    /// <summary>Whether consensus is open, and the peer has no seat.</summary>
+    internal bool LacksSeat(PeerId peer)
+        => Seats is { } seats && !(peer.Ed25519Key() is { } key && seats.Contains(key));
+
+    void ReviewMembers()
+    {
+        if (_head is null)
+            return;
+        var others = Trust?.OthersAt(genesis, _head) ?? [.. ExpectedMembers.OtherThan(Bytes32.Zero, genesis, _head)
+            .Select(static member => member.PublicKey)];
+        _isAlone = others.Count == 0;
+        foreach (var (id, peer) in _peers)
+            peer.IsMember = id.Ed25519Key() is { } key && others.Contains(key);
+    }
 
     public bool TryTake(out SyncEffect effect) => _effects.TryDequeue(out effect!);
 
@@ -106,6 +134,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
             _known.Add(node.Selector);
         (_head, Oldest) = (head, held[0].Number);
         Trust?.OnRecovered(head);
+        ReviewMembers();
         Report();
     }
 
@@ -115,6 +144,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Oldest = Math.Max(Oldest, Math.Max(_head.Number, (ulong)reelFrames) - (ulong)reelFrames);
         foreach (var node in change.Applied)
             _known.Add(node.Selector);
+        ReviewMembers();
         Report();
     }
 
@@ -153,6 +183,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     public void OnPeer(PeerId peer)
     {
         _peers.TryAdd(peer, new SyncPeer());
+        ReviewMembers();
         Ask(peer, new StatusRequest(Own));
         Report();
     }
@@ -166,6 +197,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public void AskAll()
     {
+        // The directory and a recovery can change while the head stands still.
+        ReviewMembers();
         foreach (var peer in _peers.Keys)
             Ask(peer, new StatusRequest(Own));
     }
@@ -188,6 +221,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     void StartRunIfBehind()
     {
+        if (_run is not null && !IsCredible(_run.Peer) && Credible.Any(IsWorthRun))
+            End();
         if (!CanStartRun)
             return;
         foreach (var (id, peer) in _peers.OrderByDescending(
@@ -195,7 +230,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         {
             if (Trusted?.At.Number > _head!.Number && !IsCredible(id))
                 break;
-            if (!peer.IsUsable(Now) || !HasNeededHistory(peer) || !HasMore(peer.Status!, IsMissedByGossip(peer)))
+            if (!IsWorthRun(peer))
                 continue;
             peer.SentOrphan = false;
             Start(id, peer.Status!);
@@ -203,6 +238,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         }
         UpdateSnapshotSearch();
     }
+
+    bool IsWorthRun(SyncPeer peer)
+        => peer.IsUsable(Now) && HasNeededHistory(peer) && HasMore(peer.Status!, IsMissedByGossip(peer));
 
     /// <summary>Asks the members for a snapshot if no peer still has the next frames, or the frames needed to compare
     /// two branches.</summary>
@@ -331,8 +369,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     internal SyncPeer? Find(PeerId peer) => _peers.GetValueOrDefault(peer);
 
+    /// <summary>The peers that may help, witness or take over a run.</summary>
     internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> OtherUsablePeers(PeerId peer)
-        => _peers.Where(other => other.Key != peer && other.Value.IsUsable(Now));
+        => _peers.Where(other => other.Key != peer && other.Value.IsUsable(Now) && IsCredible(other.Key));
 
     /// <summary>The other usable peers whose head is unknown here and whose history connects to this node's.</summary>
     internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> OtherPeersAhead(PeerId peer)

@@ -43,5 +43,15 @@ sealed class SnapshotTrust(Bytes32 self, Func<MemberDirectory?> readDirectory, F
             : Others(directory.Members.Where(static one => one.IsActive).Select(static one => one.Key));
     }
 
+    /// <summary>The other members whose heads count, with or without a market: those of the head, and those of a
+    /// directory that is newer.</summary>
+    public HashSet<Bytes32> OthersAt(Genesis genesis, FrameNode head)
+    {
+        var listed = readDirectory() is { } directory && (head.Number == 0 || directory.Frame > head.Number)
+            ? directory.Members.Where(static one => one.IsActive).Select(static one => one.Key) : [];
+        var expected = ExpectedMembers.OtherThan(ChainHashes.AddressOf(self), genesis, head);
+        return [.. Others(expected.Select(static member => member.PublicKey).Concat(listed))];
+    }
+
     Bytes32[] Others(IEnumerable<Bytes32> keys) => [.. keys.Where(key => key != self && !isExcluded(key)).Order()];
 }

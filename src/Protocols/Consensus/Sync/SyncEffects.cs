@@ -141,14 +141,14 @@ public sealed record StartSought(int Alike, int Needed)
 }
 
 /// <summary>This node's sync status relative to its peers.</summary>
-/// <param name="Settled">The local head is loaded, and a peer has reported its head or there is none to ask. The node
-/// may still be behind.</param>
+/// <param name="Settled">The local head is loaded, and a member has reported its head or there is none to ask. The
+/// node may still be behind.</param>
 /// <param name="FramesBehind">The distance to the best known head.</param>
 /// <param name="Reason">The current activity, for the operator.</param>
 /// <param name="IsStuck">No peer has the frames that come next.</param>
 public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect
 {
-    /// <summary>A peer has reported its head.</summary>
+    /// <summary>A member has reported its head.</summary>
     internal bool HasAnswer { get; init; }
 }
 

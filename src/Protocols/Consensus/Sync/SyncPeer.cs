@@ -29,6 +29,9 @@ sealed class SyncPeer
     /// <summary>The peer belongs to another network.</summary>
     public bool IsForeign { get; private set; }
 
+    /// <summary>It is an active member, as far as this node knows.</summary>
+    public bool IsMember { get; set; }
+
     /// <summary>Number of its head, or 0 if it is ignored. A peer that announces frames and never delivers them must
     /// not keep this node from leading.</summary>
     public ulong HeadToReach => _failures > DoublingsMax || _isOnLosingFork ? 0 : Status?.HeadNumber ?? 0;

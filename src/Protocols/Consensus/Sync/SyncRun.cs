@@ -51,6 +51,9 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     HedgedRequests? _hedged;
     Instant _stepEnds;
 
+    /// <summary>The primary peer.</summary>
+    public PeerId Peer => peer;
+
     public Instant Deadline => _hedged?.Due is { } due && due < _stepEnds ? due : _stepEnds;
 
     /// <summary>The current activity, for the operator.</summary>
