@@ -260,7 +260,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case AppendFrame append:
                 _chain.Tell(append);
                 _work.Tell(new NodeJoined(append.Node));
-                if (append.Node.State.Validators.IsOpen)
+                if (append.Node.State.Validators.IsOpen
+                    || append.Node.Number % (ulong)_settings.Genesis.Profile.CheckpointFrames == 0)
                     Context.Parent.Tell(new FrameSeen(append.Node));
                 break;
             case MoveHead:

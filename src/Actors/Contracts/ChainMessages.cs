@@ -43,7 +43,7 @@ sealed record PaceChanged(bool IsIdle);
 /// <summary>To the round: a verified step of a seed, for this node's next frame.</summary>
 sealed record SeedStepKnown(Request Step);
 
-/// <summary>To finality: a valid frame of an open chain, on any branch.</summary>
+/// <summary>To finality: a valid checkpoint, or any valid frame of an open chain, on any branch.</summary>
 sealed record FrameSeen(FrameNode Node);
 
 /// <summary>To the master clock: load the pulses from this one on, or skip to it if it is ahead of the clock.</summary>

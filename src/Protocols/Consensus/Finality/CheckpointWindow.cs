@@ -12,8 +12,7 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
 {
     readonly SortedList<ulong, (Bytes32 Selector, VoterSet Voters)> _checkpoints = [];
 
-    /// <summary>On an open chain, the checkpoints of all branches that are not older than <see cref="Final"/>.
-    /// </summary>
+    /// <summary>The checkpoints of all branches that are not older than <see cref="Final"/>.</summary>
     readonly Dictionary<Checkpoint, (Checkpoint Previous, VoterSet Voters)> _tree = [];
 
     /// <summary>On an open chain, the newest final checkpoint; otherwise 0. Votes from older sources do not count,
@@ -47,8 +46,8 @@ sealed class CheckpointWindow(ulong frames, VoterSet first, Func<ImmutableArray<
             FirstRecentHead ??= head;
     }
 
-    /// <summary>Notes a checkpoint of any branch. Dishonest seats can help a minority to justify a lighter branch, and
-    /// the others must be able to verify that certificate, or they would never follow.</summary>
+    /// <summary>Notes a checkpoint of any branch. A quorum can justify a lighter branch, and the others must be able
+    /// to verify that certificate, or they would never follow.</summary>
     public void Add(FrameNode checkpoint)
     {
         var previous = checkpoint.State.Checkpoints.LastOrDefault()?.At ?? default;

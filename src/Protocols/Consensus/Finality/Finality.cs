@@ -155,10 +155,10 @@ public sealed class Finality
             On(new ProvedVote(vote, null));
     }
 
-    /// <summary>Takes a valid frame of an open chain, on any branch.</summary>
+    /// <summary>Takes a valid frame of any branch. Until consensus is open, only checkpoints matter.</summary>
     internal void OnFrame(FrameNode node)
     {
-        if (_history is not null && node.Number % CheckpointInterval == 0)
+        if (node.Number % CheckpointInterval == 0)
             _checkpoints.Add(node);
         Examine(node.Frame.Body.Votes);
     }
