@@ -50,7 +50,7 @@ sealed class InitVerb(CliContext context)
             isNewNetwork: existing is null, cancel);
         var phrase = await ReadPhraseAsync(parsed, cancel);
         var node = FindNode(isServer: stored is not null);
-        var plan = _genesis.Read(parsed, existing, DelaySpeed.MeasureCarefully);
+        var plan = _genesis.Read(parsed, existing?.Profile, DelaySpeed.MeasureCarefully);
         await PrepareAsync(parsed, node, plan, settings, stored, cancel);
         if (!File.Exists(node.ConfigFile))
             DevnetSetup.Prepare(ServerHome.LayoutOf(Home, node.Name), profile: plan.Profile);

@@ -37,6 +37,24 @@ public sealed class GenesisSquaringsTests
         Assert.Equal(ConsensusProfile.Mainnet, GenesisFile.Parse(file).Profile);
     }
 
+    [Fact]
+    public void The_first_calibrated_genesis_keeps_its_meaning()
+    {
+        const string Sample = """
+            {"format":"quilactors-genesis/1","profile":"mainnet",
+             "filter":"24e7505dd14e2d4ff3d6c86b2a95fde351773ad77da5f0275ca464776b0a97f0",
+             "time":"2027-01-04T17:49:26.944Z","seed":"2ccd8c52",
+             "app":"ce407983cf1ffe8da7452f924641b0c918b3e8c57178fbf43bc22a1c96f238e5","shardBits":2,"indexSteps":4,
+             "pulseSquarings":662000,"frameSquarings":661000,"joinFrames":8,"level":8,
+             "members":["b79ad990ed973c9ba9f7dc656d87c57780d1d064ee17224a0b30ef39e72631f8"]}
+            """;
+        var profile = GenesisFile.Parse(Sample).Profile;
+
+        Assert.Equal((662_000u, 661_000u, 8UL),
+            (profile.MasterDifficulty, profile.DataDifficulty, profile.ConfirmFramesMin));
+        Assert.Equal((2_048UL, 2_048UL), (profile.Validators.EpochFrames, profile.Validators.ConfirmFrames));
+    }
+
     /// <summary>Earlier releases refuse each of these fields in a secure genesis.</summary>
     [Fact]
     public void A_calibrated_genesis_reads_back()

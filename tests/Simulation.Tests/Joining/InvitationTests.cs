@@ -1,4 +1,5 @@
 using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Joining;
 
@@ -15,7 +16,9 @@ public sealed class InvitationTests : IDisposable
     {
         var (first, late) = (_sim.NewMachine(), _sim.NewMachine());
         var (used, expired, revoked, open) = (_sim.Invite(), _sim.Invite(seconds: 2), _sim.Invite(), _sim.Invite());
-        Assert.Empty(_sim.Await(() => late.PresentAsync(used.Bytes, used.Contacts, isClaim: false)).Servers);
+        var check = _sim.Await(() => late.PresentAsync(used.Bytes, used.Contacts, isClaim: false));
+        Assert.Empty(check.Servers);
+        Assert.Contains(GenesisFile.Format, check.Genesis, StringComparison.Ordinal);
         _sim.Claim(first, used);
         _sim.Await(() => _sim.First.Invitations.RevokeAsync(InvitationRow.IdOf(revoked.Hash)));
         _sim.Run(3);
