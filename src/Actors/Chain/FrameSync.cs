@@ -80,7 +80,8 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
                 _sync.OnStatus(request.From, status.Status);
             }
             else if (!_sync.LacksSeat(request.From)
-                || _quota.TryAdmit(request.From, IsValidator(request.From), QuotaBytes, _sync.Now))
+                || _quota.TryAdmit(PeerOrigin.Of(request.From, request.Address),
+                    IsValidator(request.From), QuotaBytes, _sync.Now))
                 answers.Forward(request);
             else
                 Sender.Tell(new RefuseRequest("too many requests without a seat"));

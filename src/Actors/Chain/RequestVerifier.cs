@@ -5,6 +5,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Chain;
 
@@ -12,7 +13,7 @@ namespace QuilActors.Actors.Chain;
 sealed record SignedCandidate(Candidate Candidate, Request Request);
 
 /// <summary>A <see cref="SubmitRequest"/> whose signatures are valid.</summary>
-sealed record SignedSubmission(Request Request);
+sealed record SignedSubmission(Request Request, PeerOrigin? From);
 
 /// <summary>Puts the requests of a frame into the cache, up to the first invalid one.</summary>
 /// <param name="Then">The answer.</param>
@@ -35,7 +36,7 @@ sealed class RequestVerifier : ReceiveActor
         Receive<SubmitRequest>(submit =>
         {
             if (verified.IsSigned(submit.Request))
-                Context.Parent.Forward(new SignedSubmission(submit.Request));
+                Context.Parent.Forward(new SignedSubmission(submit.Request, submit.From));
             else
                 Sender.Tell(new RequestRefused(
                     submit.Request.RequestHash(), "the request is not valid: it has a wrong signature"));

@@ -11,6 +11,7 @@ using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -30,7 +31,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     readonly Round _round;
     readonly Bytes32 _first;
     Children? _children;
-    IActorRef? _seeds, _level;
+    IActorRef? _seeds, _level, _tickets;
     HashSet<Bytes32> _members = [];
     MasterLine? _line;
     FinalityState? _finality;
@@ -353,8 +354,13 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 // At an old head, an honest peer's request expires too late.
                 : _rules.CheckRequest(request, head) != FrameReject.None
                     ? _round.Phase.Phase == ChainPhase.Syncing ? Verdict.Ignore : Verdict.Reject
-                : _rules.IsPaidFor(request, head) && _round.TryAdd(request) ? Verdict.Accept : Verdict.Ignore;
-            Sender.Tell(new Validated(candidate.Ticket, verdict));
+                : !_rules.IsPaidFor(request, head) || _round.Requests.Has(request.RequestHash()) ? Verdict.Ignore
+                : Ticket.IsKindOf(request) ? (Verdict?)null
+                : _round.TryAdd(request) ? Verdict.Accept : Verdict.Ignore;
+            if (verdict is { } known)
+                Sender.Tell(new Validated(candidate.Ticket, known));
+            else
+                Admit(request, new PeerOrigin(candidate.From), candidate.Ticket);
         });
         Receive<SubmitRequest>(submit => Route(_children?.Requests, submit,
             new RequestRefused(submit.Request.RequestHash(), "the chain is recovering")));
@@ -374,16 +380,40 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 Sender.Tell(new RequestRefused(hash, _rules.ExplainUnpaid(submit.Request, head)));
             else if (ChainRules.WasIncluded(head, submit.Request, hash))
                 Sender.Tell(new RequestAccepted(hash));
+            else if (Ticket.IsKindOf(submit.Request))
+                Admit(submit.Request, submit.From ?? new(PeerId.FromEd25519(submit.Request.PublicKey.ToArray())), null);
             else if (!_round.TryAdd(submit.Request))
                 Sender.Tell(new RequestRefused(hash, "too many requests are waiting for a frame; try again later"));
             else
-            {
-                Sender.Tell(new RequestAccepted(hash));
-                _settings.Topics.Tell(new Publish(
-                    TopicNames.Requests(_settings.Genesis), Canonical.ToArray(submit.Request)));
-            }
+                Accept(submit.Request, Sender);
+        });
+        On<TicketChecked>(done =>
+        {
+            var (request, _, _, asker, candidate) = done.Check;
+            var isAdded = done.Proof.IsValid && _round.TryAdd(request);
+            if (candidate is { } number)
+                asker.Tell(new Validated(number, done.GossipVerdict(isAdded)));
+            else if (isAdded)
+                Accept(request, asker);
+            else
+                asker.Tell(new RequestRefused(request.RequestHash(), done.Refusal));
         });
         Receive<SubmitWork>(submit => _children?.Work.Forward(submit));
+    }
+
+    void Accept(Request request, IActorRef submitter)
+    {
+        submitter.Tell(new RequestAccepted(request.RequestHash()));
+        _settings.Topics.Tell(new Publish(TopicNames.Requests(_settings.Genesis), Canonical.ToArray(request)));
+    }
+
+    /// <summary>A ticket is pooled and relayed only once its proof has been verified.</summary>
+    void Admit(Request ticket, PeerOrigin from, long? candidate)
+    {
+        var key = from.Peer.Ed25519Key();
+        var isVoter = _round.Head!.State.Voters.Any(voter => voter.PublicKey == key);
+        (_tickets ??= Child("tickets", () => new TicketGate(_profile, _settings.Verifiers)))
+            .Tell(new AdmitTicket(ticket, from, isVoter, Sender, candidate));
     }
 
     void Queries()

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
@@ -55,7 +56,11 @@ public sealed record RequestExecuted(Bytes32 RequestHash, ulong Frame, string Re
 
 /// <summary>To /user/consensus: put this request into a frame. It is gossiped and kept until it is included or expires.
 /// Answer: <see cref="RequestAccepted"/> or <see cref="RequestRefused"/>.</summary>
-public sealed record SubmitRequest(Request Request);
+public sealed record SubmitRequest(Request Request)
+{
+    /// <summary>The visitor whose budget pays for verifying a ticket; null for the signer's.</summary>
+    internal PeerOrigin? From { get; init; }
+}
 
 public sealed record RequestAccepted(Bytes32 RequestHash);
 

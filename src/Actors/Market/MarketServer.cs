@@ -86,8 +86,9 @@ sealed class MarketServer : ReceiveActor, IInspectable
     void OnCall(RequestReceived call)
     {
         var (asker, isOwn) = (Sender, call.From == _identity.PeerId);
+        var from = PeerOrigin.Of(call.From, call.Address);
         var isBonded = call.From.Ed25519Key() is { } key && _final?.State.Market.OfferOf(key) is not null;
-        if (!isOwn && (_waiting.Count >= WaitingMax || !_quota.TryAdmit(call.From, isBonded, call.Payload.Length, Now)))
+        if (!isOwn && (_waiting.Count >= WaitingMax || !_quota.TryAdmit(from, isBonded, call.Payload.Length, Now)))
         {
             _throttled++;
             asker.Tell(new SendResponse(Busy));
@@ -96,16 +97,16 @@ sealed class MarketServer : ReceiveActor, IInspectable
         WhenCurrent(() =>
         {
             _served++;
-            if (Serve(call.Payload.Span, asker) is not { } response)
+            if (Serve(call.Payload.Span, from, asker) is not { } response)
                 return;
             if (!isOwn)
-                _quota.Charge(call.From, isBonded, response.Length, Now);
+                _quota.Charge(from, isBonded, response.Length, Now);
             asker.Tell(new SendResponse(response));
         });
     }
 
     /// <returns>Null if the response follows later.</returns>
-    byte[]? Serve(ReadOnlySpan<byte> call, IActorRef asker)
+    byte[]? Serve(ReadOnlySpan<byte> call, PeerOrigin from, IActorRef asker)
     {
         if (_final is null)
             return MarketWire.Encode(MarketReply.Unavailable, "it has no final frame yet");
@@ -125,7 +126,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
                 return Busy;
             case Request request when _final.Admits(request):
                 _submitting++;
-                Background.Pipe(() => _consensus.Ask<object>(new SubmitRequest(request), AskTimeout), Self,
+                var submit = new SubmitRequest(request) { From = from };
+                Background.Pipe(() => _consensus.Ask<object>(submit, AskTimeout), Self,
                     success: answer => new Submitted(asker, ResponseTo(answer)),
                     failure: _ => new Submitted(asker, Busy));
                 return null;

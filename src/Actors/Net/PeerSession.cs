@@ -362,7 +362,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         { Sink = request.Sink, Span = TracedProtocol.Enter(protocol, ref payload) });
         // A kept stream can outlast the handler that it was opened for.
         (_state.Find(protocol.Id) ?? protocol).Handler.Tell(
-            new RequestReceived(_peer, protocol.Id, payload) { Lent = request.Lent }, _responders[^1]);
+            new RequestReceived(_peer, protocol.Id, payload) { Lent = request.Lent, Address = Oldest?.RemoteAddress },
+            _responders[^1]);
         if (!Timers.IsTimerActive(nameof(ResponseLate)))
             Timers.StartSingleTimer(nameof(ResponseLate), new ResponseLate(), NetLimits.ResponseDeadline);
     }

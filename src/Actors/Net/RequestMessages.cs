@@ -47,6 +47,9 @@ public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMem
 {
     /// <summary>The pooled buffer of a block-sized payload. The handler may return it once, when done.</summary>
     public LentBytes? Lent { get; init; }
+
+    /// <summary>Where the peer's connection comes from; null for a request of this node itself.</summary>
+    internal Multiaddr? Address { get; init; }
 }
 
 /// <summary>The answer to a <see cref="RequestReceived"/>, told to its Sender. After

@@ -1,7 +1,9 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -10,11 +12,17 @@ namespace QuilActors.Actors.Proving;
 /// <summary>Verifies VDF proofs on dedicated threads. Cheap checks are answered at once. Verification takes priority
 /// over deriving discriminants, even between the steps of a derivation, so bogus challenges cannot delay a known one.
 /// Requests for one challenge share a derivation. A backlog is offloaded to the node's other machines, if any; every
-/// result but "valid" is checked again here before a peer is penalised.</summary>
+/// result but "valid" is checked again here before a peer is penalised. Requests that nothing waits for have
+/// a thread of their own, in <see cref="SpareVerifier"/>.</summary>
 public sealed class VdfVerifierPool : ReceiveActor, IInspectable
 {
     /// <summary>Requests per thread that are not offloaded: the current one and the next.</summary>
     const int NearPerWorker = 2;
+
+    /// <summary>Far more than the tickets that can wait for a frame.</summary>
+    const int RememberedMax = 4_096;
+
+    static readonly TaggedHash ProofTag = new("qa/vdf/verified");
 
     readonly VdfArithmetics _arithmetics;
     readonly VdfVerifierSettings _settings;
@@ -30,6 +38,11 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     readonly Dictionary<IActorRef, VdfVerifierWorker.Check> _between = [];
 
     readonly List<IActorRef> _free = [];
+
+    /// <summary>What the spare thread has yet to answer, and what it has found valid.</summary>
+    readonly Queue<VerifyItem> _spareItems = new();
+    readonly RecentHashes _valid = new(RememberedMax);
+    IActorRef? _spare;
     int _accepted;
     long _verdicts;
     long _refused;
@@ -45,6 +58,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         Receive<RemoteVerifications.Ended>(OnFarEnded);
         Receive<VdfVerifierWorker.Derived>(OnDerived);
         Receive<VdfVerifierWorker.Checked>(OnChecked);
+        Receive<SpareVerifier.Checked>(OnSpareChecked);
         Receive<Terminated>(OnTerminated);
     }
 
@@ -87,8 +101,27 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
             request.Profile, request.Challenge.Span, request.Difficulty, request.Proof.Span);
         if (shape.Reason != VdfReject.None)
             Answer(item, shape);
+        else if (_valid.Contains(IdOf(request)))
+            Answer(item, VdfVerdict.Valid);
+        else if (request.IsSpare)
+            CheckOnSpare(item);
         else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryOffload(item, Self))
             Accept(item);
+    }
+
+    void CheckOnSpare(VerifyItem item)
+    {
+        _spareItems.Enqueue(item);
+        _spare ??= Context.Watch(Context.ActorOf(SpareVerifier.Props(_arithmetics, _settings.Lowered)));
+        _spare.Tell(item.Request);
+    }
+
+    void OnSpareChecked(SpareVerifier.Checked done)
+    {
+        var item = _spareItems.Dequeue();
+        if (done.Verdict.IsValid)
+            _valid.Add(IdOf(item.Request));
+        Answer(item, done.Verdict);
     }
 
     void OnFarEnded(RemoteVerifications.Ended ended)
@@ -237,6 +270,13 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
 
     void OnTerminated(Terminated terminated)
     {
+        if (terminated.ActorRef.Equals(_spare))
+        {
+            _spare = null;
+            while (_spareItems.TryDequeue(out var item))
+                Answer(item, VdfVerdict.NotChecked(VdfReject.Cancelled));
+            return;
+        }
         if (_between.Remove(terminated.ActorRef, out var between))
             Finish(between.Item, VdfVerdict.NotChecked(VdfReject.Cancelled));
         if (_busy.Remove(terminated.ActorRef, out var work))
@@ -284,6 +324,10 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         _settings.Metrics?.Verdict(verdict);
         item.ReplyTo.Tell(new VdfVerified(item.Request, verdict));
     }
+
+    static Bytes32 IdOf(VerifyVdf request) => ProofTag.Of([
+        .. Encoding.UTF8.GetBytes($"{Key(request.Profile, request.Challenge)} {request.Difficulty} "),
+        .. request.Proof.Span]);
 
     static string Key(VdfProfile profile, ReadOnlyMemory<byte> challenge)
         => $"{profile.Name}/{Convert.ToBase64String(challenge.Span)}";

@@ -16,5 +16,8 @@ public sealed record VdfVerifierSettings(
     /// <summary>Offloads a backlog to other machines; null if the node has only one.</summary>
     public CheckElsewhere? Elsewhere { get; init; }
 
+    /// <summary>Runs the work of the spare thread at a low priority, and waits for it.</summary>
+    internal Action<Action> Lowered { get; init; } = static work => work();
+
     public TimeSpan Refill => PeerRefill ?? TimeSpan.FromSeconds(2);
 }

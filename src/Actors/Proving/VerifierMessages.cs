@@ -14,7 +14,12 @@ namespace QuilActors.Actors.Proving;
 /// <param name="Deadline">After it the answer is Cancelled; null for none.</param>
 public sealed record VerifyVdf(
     ReadOnlyMemory<byte> Challenge, uint Difficulty, ReadOnlyMemory<byte> Proof, VdfProfile Profile,
-    PeerId? From = null, Instant? Deadline = null);
+    PeerId? From = null, Instant? Deadline = null)
+{
+    /// <summary>Nothing waits for the verdict, so the proof is checked on a spare thread of low priority. A valid one
+    /// is remembered for later requests. The sender must limit how many it has under way.</summary>
+    internal bool IsSpare { get; init; }
+}
 
 /// <summary>The verdict on a request.</summary>
 public sealed record VdfVerified(VerifyVdf Request, VdfVerdict Verdict);

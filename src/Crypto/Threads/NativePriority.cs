@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Threads;
@@ -14,6 +15,29 @@ static partial class NativePriority
             _ = SetPriority(0, 0, Niceness);
         else
             Thread.CurrentThread.Priority = ThreadPriority.Lowest;
+    }
+
+    /// <summary>Runs the work on a new thread of low priority, and waits for it. The work should send no messages,
+    /// since a pool thread that this starts would inherit the priority.</summary>
+    public static void RunLowered(Action work)
+    {
+        ExceptionDispatchInfo? fault = null;
+        var thread = new Thread(() =>
+        {
+            try
+            {
+                LowerCurrentThread();
+                work();
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                fault = ExceptionDispatchInfo.Capture(e);
+            }
+        })
+        { IsBackground = true };
+        thread.Start();
+        thread.Join();
+        fault?.Throw();
     }
 
     [LibraryImport("libc", EntryPoint = "setpriority")]

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
+using QuilActors.Crypto.Threads;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Vdf;
@@ -48,7 +49,8 @@ static class VdfSetup
 
     public static VdfVerifierSettings Verifiers(VdfVerifySettings settings, VdfMetrics? metrics)
         => new(settings.Workers, settings.Mailbox, settings.DiscriminantCache, settings.PeerBurst, settings.PeerRefill,
-            metrics);
+            metrics)
+        { Lowered = NativePriority.RunLowered };
 
     static SetupException Differs(string key, string wanted, string found)
         => new($"quil.vdf.{key} is {wanted}, but the genesis of this chain says {found}",

@@ -1,13 +1,15 @@
+using System.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Market;
 
 /// <summary>Leaky buckets for the work that a node does for visitors: one for each peer, one for all bonded holders,
-/// and one for all others. New keys cost nothing, so they must not be able to use up what proofs need.</summary>
+/// one for all others, and one for those of each network. New keys cost nothing, so they must not be able to use up
+/// what proofs need, or what other networks do.</summary>
 sealed class VisitorQuota
 {
-    public const int PeerUnitsPerSecond = 50, GroupUnitsPerSecond = 500;
+    public const int PeerUnitsPerSecond = 50, NetworkUnitsPerSecond = 100, GroupUnitsPerSecond = 500;
 
     /// <summary>A request costs one unit, and one more for each multiple of this that it or its response has.</summary>
     public const int UnitBytes = 16 << 10;
@@ -15,29 +17,34 @@ sealed class VisitorQuota
     /// <summary>Enough to download 60,000 offers at once.</summary>
     public static readonly TimeSpan PeerBurst = TimeSpan.FromSeconds(30);
 
-    public static readonly TimeSpan GroupBurst = TimeSpan.FromSeconds(6);
+    public static readonly TimeSpan NetworkBurst = TimeSpan.FromSeconds(15), GroupBurst = TimeSpan.FromSeconds(6);
 
     readonly Dictionary<PeerId, Instant> _emptyAt = [];
+    readonly Dictionary<IPNetwork, Instant> _networkEmptyAt = [];
     Instant _bondedEmptyAt, _othersEmptyAt, _prunedAt;
 
     public int Peers => _emptyAt.Count;
 
     /// <summary>Charges for a request, unless a bucket is full.</summary>
-    public bool TryAdmit(PeerId peer, bool isBonded, int bytes, Instant now)
+    public bool TryAdmit(PeerOrigin from, bool isBonded, int bytes, Instant now)
     {
         Prune(now);
-        if (_emptyAt.GetValueOrDefault(peer) - now >= PeerBurst
+        if (_emptyAt.GetValueOrDefault(from.Peer) - now >= PeerBurst
+            || (!isBonded && from.Network is { } network
+                && _networkEmptyAt.GetValueOrDefault(network) - now >= NetworkBurst)
             || (isBonded ? _bondedEmptyAt : _othersEmptyAt) - now >= GroupBurst)
             return false;
-        Charge(peer, isBonded, UnitBytes + bytes, now);
+        Charge(from, isBonded, UnitBytes + bytes, now);
         return true;
     }
 
-    public void Charge(PeerId peer, bool isBonded, int bytes, Instant now)
+    public void Charge(PeerOrigin from, bool isBonded, int bytes, Instant now)
     {
         ref var group = ref isBonded ? ref _bondedEmptyAt : ref _othersEmptyAt;
         group = Filled(group, GroupUnitsPerSecond);
-        _emptyAt[peer] = Filled(_emptyAt.GetValueOrDefault(peer), PeerUnitsPerSecond);
+        _emptyAt[from.Peer] = Filled(_emptyAt.GetValueOrDefault(from.Peer), PeerUnitsPerSecond);
+        if (!isBonded && from.Network is { } network)
+            _networkEmptyAt[network] = Filled(_networkEmptyAt.GetValueOrDefault(network), NetworkUnitsPerSecond);
 
         Instant Filled(Instant emptyAt, int rate)
             => (emptyAt > now ? emptyAt : now) + TimeSpan.FromTicks(bytes * TimeSpan.TicksPerSecond / UnitBytes / rate);
@@ -50,5 +57,7 @@ sealed class VisitorQuota
         _prunedAt = now;
         foreach (var (peer, _) in _emptyAt.Where(pair => pair.Value <= now))
             _emptyAt.Remove(peer);
+        foreach (var (network, _) in _networkEmptyAt.Where(pair => pair.Value <= now))
+            _networkEmptyAt.Remove(network);
     }
 }

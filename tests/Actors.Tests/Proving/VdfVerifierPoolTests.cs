@@ -20,6 +20,33 @@ public sealed class VdfVerifierPoolTests : ProvingTest
         => Assert.True(Ask(Pool(), new(Challenge, Difficulty, Prove(Challenge), Profile)).Verdict.IsValid);
 
     [Fact]
+    public void A_spare_check_delays_no_other_and_a_valid_one_is_not_repeated()
+    {
+        using var turns = new SemaphoreSlim(0);
+        var pool = Pool(new(Mailbox: 1)
+        {
+            Lowered = work =>
+            {
+                Assert.True(turns.Wait(Deadline));
+                work();
+            },
+        });
+        var ticket = new VerifyVdf(Challenge, Difficulty, Prove(Challenge), Profile) { IsSpare = true };
+        var forged = ticket with { Proof = Prove([1]) };
+        Tell(pool, ticket, forged);
+        Assert.True(Ask(pool, new(new byte[] { 1 }, Difficulty, Prove([1]), Profile)).Verdict.IsValid);
+        turns.Release(2);
+        Assert.True(Expect<VdfVerified>().Verdict.IsValid);
+        Assert.True(Expect<VdfVerified>().Verdict.IsInvalid);
+
+        // The second would be refused as busy if the first took the only place.
+        TellAtOnce(pool, ticket with { IsSpare = false }, ticket with { IsSpare = false }, ticket);
+        Assert.All(Enumerable.Range(0, 3), _ => Assert.True(Expect<VdfVerified>().Verdict.IsValid));
+        Assert.True(Ask(pool, forged with { IsSpare = false }).Verdict.IsInvalid);
+        Assert.True(Ask(pool, ticket with { IsSpare = false, Difficulty = Difficulty + 1 }).Verdict.IsInvalid);
+    }
+
+    [Fact]
     public void A_proof_for_another_difficulty_is_refused()
         => Assert.Equal(
             VdfReject.ProofMismatch,

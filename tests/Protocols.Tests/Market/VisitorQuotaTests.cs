@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -33,7 +34,22 @@ public sealed class VisitorQuotaTests
         Assert.Equal(1, _quota.Peers);
     }
 
+    [Fact]
+    public void Many_keys_of_one_network_leave_room_for_other_networks()
+    {
+        var admitted = 0;
+        for (var second = 0; second < 60; second++, _now += TimeSpan.FromSeconds(1))
+        {
+            admitted += Enumerable.Range(second * 2_000, 2_000)
+                .Count(key => _quota.TryAdmit(Peer(key, $"203.0.113.{key % 256}"), isBonded: false, 0, _now));
+            Assert.True(_quota.TryAdmit(Peer(-1, "198.51.100.7"), isBonded: false, 0, _now));
+            Assert.True(_quota.TryAdmit(Peer(-2, "203.0.113.7"), isBonded: true, 0, _now));
+        }
+        Assert.Equal(1_500 + (59 * VisitorQuota.NetworkUnitsPerSecond), admitted);
+    }
+
     bool Admit(int peer) => _quota.TryAdmit(Peer(peer), isBonded: false, 0, _now);
 
-    static PeerId Peer(int number) => PeerId.FromEd25519(SHA256.HashData(BitConverter.GetBytes(number)));
+    static PeerOrigin Peer(int number, string host = "127.0.0.1") => PeerOrigin.Of(
+        PeerId.FromEd25519(SHA256.HashData(BitConverter.GetBytes(number))), Multiaddr.Tcp(IPAddress.Parse(host), 1));
 }

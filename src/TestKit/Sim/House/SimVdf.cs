@@ -122,11 +122,12 @@ sealed class SimVdfProver : ReceiveActor, IWithTimers
     sealed record Due;
 }
 
-/// <summary>A fake <see cref="VdfVerifierPool"/> that checks simulated proofs one at a time.</summary>
+/// <summary>A fake <see cref="VdfVerifierPool"/> that checks simulated proofs one at a time on each of its
+/// two threads.</summary>
 sealed class SimVdfVerifiers : ReceiveActor
 {
     readonly TimeSpan _checkTime;
-    TimeSpan _freeAt;
+    TimeSpan _freeAt, _spareFreeAt;
 
     SimVdfVerifiers(byte[] secret, TimeSpan checkTime)
     {
@@ -150,7 +151,8 @@ sealed class SimVdfVerifiers : ReceiveActor
             return;
         }
         var now = Context.System.Scheduler.MonotonicClock;
-        _freeAt = (_freeAt > now ? _freeAt : now) + _checkTime;
-        Context.System.Scheduler.ScheduleTellOnce(_freeAt - now, Sender, verified, Self);
+        ref var freeAt = ref verified.Request.IsSpare ? ref _spareFreeAt : ref _freeAt;
+        freeAt = (freeAt > now ? freeAt : now) + _checkTime;
+        Context.System.Scheduler.ScheduleTellOnce(freeAt - now, Sender, verified, Self);
     }
 }
