@@ -1,6 +1,10 @@
 using QuilActors.Actors;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Stripes;
+using QuilActors.Crypto.Threads;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
@@ -37,7 +41,24 @@ static class SaleSetup
         {
             ReadPrice = settings.Holder.ReadPrice,
             Checkpoints = new CheckpointFile(settings.Node.KeyFile, settings.Holder.MarketFile!),
+            Tickets = TicketsOf(settings, market.Genesis.Profile),
         };
+    }
+
+    /// <exception cref="SetupException">The settings ask for tickets that this market does not pay.</exception>
+    static HolderTickets? TicketsOf(NodeSettings settings, ConsensusProfile profile)
+    {
+        var tickets = settings.Holder.Tickets;
+        if (tickets.AsksForTickets && !profile.IsFairLaunch)
+        {
+            throw new SetupException(
+                $"the market of {settings.Holder.MarketFile} was founded without a fair launch, so it pays no tickets",
+                "remove quil.holder.tickets and quil.holder.ticket-cores from the settings");
+        }
+        return !profile.IsFairLaunch || tickets.Goal == TicketGoal.Off ? null
+            : new HolderTickets(tickets.Goal ?? TicketGoal.Bond, tickets.Cores ?? 1, TicketWorker.Props(
+                profile.Tickets, VdfLink.Profile(profile), VdfSetup.Arithmetics(settings.Vdf),
+                NativePriority.RunLowered));
     }
 
     /// <summary>The addresses that the market's users dial and its chain has room for, direct ones first.</summary>

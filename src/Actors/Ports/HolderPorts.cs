@@ -1,3 +1,4 @@
+using Akka.Actor;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
@@ -56,7 +57,14 @@ sealed record HolderSale(
 
     /// <summary>Null keeps the checkpoint in memory only.</summary>
     public ICheckpointStore? Checkpoints { get; init; }
+
+    /// <summary>Null if it makes none.</summary>
+    public HolderTickets? Tickets { get; init; }
 }
+
+/// <summary>How a holder makes tickets on a market with a fair launch.</summary>
+/// <param name="Worker">Of one core, which computes each <see cref="TicketTry"/>.</param>
+sealed record HolderTickets(TicketGoal Goal, int Cores, Props Worker);
 
 /// <summary>Where a holder keeps the checkpoint of a market with open consensus.</summary>
 interface ICheckpointStore

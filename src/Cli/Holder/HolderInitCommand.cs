@@ -29,6 +29,7 @@ sealed class HolderInitCommand(CliContext context)
     readonly Option<int> _cores = NumberOption.Of(
         "--cores", "run this many of the market's tasks at a time (experimental)", 0, HolderSettings.CoresMax, 0);
     readonly Option<string?> _fuelPrice = Text("--fuel-price", "quil", "the price of 10^12 fuel; default: 0.01");
+    readonly TicketOptions _tickets = new();
     readonly Option<string?> _name = Text("--name", "name", "its folder in the home; default: h1");
     readonly Option<string?> _data = Text("--data", "folder", "where pieces are stored; default: in its folder");
     readonly Option<string?> _listen = Text("--listen", "ip:port",
@@ -47,7 +48,7 @@ sealed class HolderInitCommand(CliContext context)
         Run(parsed, await ReadMarketAsync(parsed, cancel));
         return ExitCode.Ok;
     }, _genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce, _relays,
-        _name, _data);
+        _name, _data, _tickets.Goal, _tickets.Cores);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -124,7 +125,8 @@ sealed class HolderInitCommand(CliContext context)
     {
         var address = CoinAddress.Format(
             ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)), market.Genesis.Chain);
-        context.Say(parsed, $"once it runs, `quil holder status` shows the bond to send to {address}");
+        context.Say(parsed, TicketOptions.Explain(files, market)
+            ?? $"once it runs, `quil holder status` shows the bond to send to {address}");
         context.Say(parsed, $"back up {files.Layout.KeyFile}: it owns the bond and the earnings");
         var rule = OfferAddresses.Of(market);
         foreach (var ignored in files.Announce.Concat(files.Relays).Where(one => !rule.Accepts(one)))
@@ -149,6 +151,7 @@ sealed class HolderInitCommand(CliContext context)
             ReadPrice = ReadPriceOf(parsed, market),
             Cores = CoresOf(parsed, market),
             FuelPrice = FuelPriceOf(parsed),
+            Tickets = _tickets.Read(parsed, market),
             Peers = peers,
             Relays = relays,
             IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,

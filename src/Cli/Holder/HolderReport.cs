@@ -74,6 +74,8 @@ static class HolderReport
             yield return ("bond", Units.FineQuil(market.BondUnits)
                 + (market.BondUnlocksAt is { } frame ? $"; returns {When(market, frame)} at the earliest" : ""));
         }
+        foreach (var line in TicketReport.Lines(market))
+            yield return line;
         if (market.Frame > 0)
             yield return ("earned", $"{Units.Quil(market.EarnedUnits)} by frame {market.Frame}");
         if (market.Deals.Sum(static deal => deal.RetainedBytes) is > 0 and var retained)

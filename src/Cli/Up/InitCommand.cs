@@ -22,15 +22,17 @@ static class InitCommand
         };
         var profile = ProfileOption.Create(
             "consensus profile: devnet (default), or mainnet (10 s slots, fees, one machine per node)");
+        var fair = FairLaunchOption.Create();
         return Verb.Plain("init", "Create a network's keys, genesis and settings", (parsed, _) =>
         {
             var home = context.HomeOf(parsed);
             var layout = new DevnetLayout(home, UpCommand.NodeCount(parsed, nodes, home), parsed.GetValue(basePort));
             var together = parsed.GetValue(machines);
+            var hosts = Hosts(parsed.GetValue(addresses), layout.NodeCount + Math.Max(0, together - 1));
+            var chosen = ProfileOption.Read(parsed, profile) is var named && named is { Secure: true }
+                && !File.Exists(layout.GenesisFile) ? Calibrate(context, parsed, named) : named;
             DevnetSetup.Prepare(
-                layout, Hosts(parsed.GetValue(addresses), layout.NodeCount + Math.Max(0, together - 1)), together,
-                ProfileOption.Read(parsed, profile) is var named && named is { Secure: true }
-                    && !File.Exists(layout.GenesisFile) ? Calibrate(context, parsed, named) : named);
+                layout, hosts, together, parsed.GetValue(fair) ? FairLaunchOption.ProfileFor(layout, chosen) : chosen);
             foreach (var node in layout.Nodes.Where(static node => !File.Exists(node.KeyFile)))
             {
                 var missing = RequiredKeys.MissingNodeKey(node.Name, node.KeyFile);
@@ -41,7 +43,7 @@ static class InitCommand
             if (parsed.GetValue(addresses) is not null && layout.NodeCount > 1)
                 context.Say(parsed, "this home has every node's key; leave each machine only its own node's folder");
             return Task.FromResult(ExitCode.Ok);
-        }, nodes, machines, basePort, addresses, profile);
+        }, nodes, machines, basePort, addresses, profile, fair);
     }
 
     /// <summary>The nodes may run on other machines, so a slow one is not refused, and a fast one does not make the

@@ -12,6 +12,7 @@ using QuilActors.Sandbox;
 namespace QuilActors.Cli.Up;
 
 /// <summary>The first money of a holder or account, which has this public key.</summary>
+/// <param name="Units">Zero for a holder that earns its bond from tickets.</param>
 sealed record MarketGrant(NodeLayout Node, Bytes32 Key, UInt128 Units)
 {
     /// <summary>The bond of a holder that validates; else zero.</summary>
@@ -27,6 +28,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
 
     /// <summary>What each account gets, and each holder beyond its bond.</summary>
     const ulong Funds = 10 * Emission.UnitsPerQuil;
+
+    /// <summary>What each account gets after a fair launch, whose founders earn that in a few frames.</summary>
+    const ulong FairFunds = Emission.UnitsPerQuil / 4;
 
     const int DefaultHolders = 4, HoldersMin = 2;
 
@@ -92,8 +96,9 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
         return new LocalMarket(file, accounts, [.. holders.Select(static holder => holder.Node)])
         {
             SellsCores = all.Where(IsOurs).Any(static holder => LocalHolders.CoresOf(holder) > 0),
-            Grants = [.. holders, .. accounts.Select(static account => new MarketGrant(
-                NodeOf(account), new AccountKey(SecretFile.ReadKey(account.ClusterKeyFile)).PublicKey, Funds))],
+            Grants = [.. holders, .. accounts.Select(account => new MarketGrant(
+                NodeOf(account), new AccountKey(SecretFile.ReadKey(account.ClusterKeyFile)).PublicKey,
+                file.Genesis.Profile.IsFairLaunch ? FairFunds : Funds))],
         };
     }
 
@@ -119,7 +124,8 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
             files.Choice = ValidatorChoice.Validate;
         var key = NodeKeys.PublicKeyOf(holder.Layout.KeyFile);
         var bond = file.Terms.OfferBond((ulong)size, Bond);
-        return new MarketGrant(holder.Layout, key, bond + Funds) { Stake = validates ? bond : 0 };
+        return new MarketGrant(holder.Layout, key, file.Genesis.Profile.IsFairLaunch ? 0 : bond + Funds)
+        { Stake = validates ? bond : 0 };
     }
 
     static bool IsNew(HolderFiles holder) => !Path.Exists(holder.Layout.ConfigFile);

@@ -9,7 +9,8 @@ using QuilActors.Protocols.Market;
 namespace QuilActors.Cli.Up;
 
 /// <summary>Opens a local market, joins its accounts, and pays them and the holders from the earnings of its first
-/// member. It does only what is missing, so it can follow an interrupted start.</summary>
+/// member. After a fair launch the holders earn their bonds themselves. It does only what is missing, so it can follow
+/// an interrupted start.</summary>
 sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say, CancellationToken cancel)
 {
     const ulong Budget = Emission.UnitsPerQuil;
@@ -25,13 +26,18 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     {
         say("opening the market; a first start takes a few minutes, because each step waits for finality ...");
         var unpaid = market.Grants.Where(static grant => !File.Exists(MarkerOf(grant))).ToList();
-        await Task.WhenAll(OpenAsync(), unpaid.Count > 0 ? PayAsync(unpaid) : Task.CompletedTask);
-        foreach (var (node, _, _) in unpaid)
+        var payable = unpaid.FindAll(static grant => grant.Units > 0);
+        if (payable.Count < unpaid.Count)
+            say("the holders earn their bonds from tickets ...");
+        await Task.WhenAll(OpenAsync(), payable.Count > 0 ? PayAsync(payable) : Task.CompletedTask);
+        foreach (var grant in unpaid)
         {
-            if (market.Holders.Contains(node))
-                await UntilAsync(node, HolderAsync, static view => view.Market?.State == OfferStates.Offered);
+            if (market.Holders.Contains(grant.Node))
+                await UntilAsync(grant.Node, HolderAsync, static view => IsBonded(view.Market));
             else
-                await UntilAsync(node, BalanceAsync, static view => view.FundedUnits > 0);
+                await UntilAsync(grant.Node, BalanceAsync, static view => view.FundedUnits > 0);
+            if (grant.Units == 0)
+                SettingsFile.WriteIfRoom(MarkerOf(grant), grant.Key.ToArray());
         }
         if (market.Validators.Count > 0 && await UntilAsync(Payer, SeatsAsync) is { Validators: [] })
         {
@@ -39,6 +45,8 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
             say("the validators take the seats within a few minutes; `quil market seats` shows the handover");
         }
     }
+
+    static bool IsBonded(HolderMarketView? view) => view?.State == OfferStates.Offered && view.NeededUnits == 0;
 
     static string MarkerOf(MarketGrant grant) => Path.Combine(grant.Node.Folder, "funded");
 
@@ -61,7 +69,8 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
         var total = grants.Aggregate(UInt128.Zero, static (sum, grant) => sum + grant.Units);
         await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.GetBalance, cancel),
             view => view.ClaimableUnits > total);
-        say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to the holders and accounts ...");
+        say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to "
+            + $"{string.Join(", ", grants.Select(static grant => grant.Node.Name))} ...");
         await OrderAsync("claim", admin => admin.CallAsync(TokenRoutes.Claim, cancel));
         // One split for all, since each transfer would otherwise wait for its own.
         var coins = await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.ListCoins, cancel));

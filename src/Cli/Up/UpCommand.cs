@@ -18,6 +18,7 @@ static class UpCommand
         var holderSize = SizeOption.Create("--holder-size", "the most that each holder stores, such as 64MiB");
         var market = new Option<bool>("--market")
         { Description = "a funded storage market with 1 node, 2 accounts and 4 holders (experimental)" };
+        var fair = FairLaunchOption.Create();
         var validators = NumberOption.Of("--validators",
             "holders of the market that take over its consensus (experimental)", 0, LocalConsensus.ValidatorsMax, 0);
         var cores = NumberOption.Of("--cores",
@@ -37,7 +38,8 @@ static class UpCommand
                 throw new CliException(ExitCode.Usage, "Usage", "--ephemeral and --home exclude each other",
                     "leave --home out for a folder that is deleted at the end");
             int? soldCores = parsed.GetResult(cores) is { Implicit: false } ? parsed.GetValue(cores) : null;
-            var forMarket = parsed.GetValue(validators) > 0 ? validators : soldCores > 0 ? cores : null;
+            Option? forMarket = parsed.GetValue(fair) ? fair
+                : parsed.GetValue(validators) > 0 ? validators : soldCores > 0 ? cores : null;
             if (forMarket is not null && !parsed.GetValue(market)
                 && (isEphemeral || !LocalMarket.IsIn(context.HomeOf(parsed))))
                 throw new CliException(ExitCode.Usage, "Usage", $"{forMarket.Name} needs a market", "add --market");
@@ -58,6 +60,7 @@ static class UpCommand
                     Holders = parsed.GetResult(holders) is { Implicit: false } ? parsed.GetValue(holders) : null,
                     HolderBytes = HolderInitCommand.SizeOf(parsed, holderSize),
                     IsMarket = isMarket,
+                    IsFairLaunch = parsed.GetValue(fair),
                     Validators = parsed.GetValue(validators),
                     Cores = soldCores,
                 };
@@ -68,7 +71,8 @@ static class UpCommand
                 if (isEphemeral)
                     FileTree.Delete(home);
             }
-        }, nodes, holders, holderSize, market, validators, cores, ephemeral, duration, basePort, tls, allowWrite, sets);
+        }, nodes, holders, holderSize, market, fair, validators, cores, ephemeral, duration, basePort, tls, allowWrite,
+            sets);
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(

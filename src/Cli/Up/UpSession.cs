@@ -35,7 +35,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
         if (options.IsMarket)
             LocalMarket.Claim(layout, options.Holders, options.Validators);
-        DevnetSetup.Prepare(layout);
+        DevnetSetup.Prepare(layout, profile: options.IsFairLaunch ? FairLaunchOption.ProfileFor(layout) : null);
         var market = options.IsMarket
             ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes, options.Validators, options.Cores)
             : null;
@@ -238,6 +238,9 @@ sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<strin
     public long? HolderBytes { get; init; }
 
     public bool IsMarket { get; init; }
+
+    /// <summary>A home keeps its launch without it.</summary>
+    public bool IsFairLaunch { get; init; }
 
     /// <summary>Of each holder of a market; null keeps its number.</summary>
     public int? Cores { get; init; }

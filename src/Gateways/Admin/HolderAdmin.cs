@@ -92,9 +92,12 @@ sealed class HolderAdmin(
 
     async Task ProbeAsync(HttpContext http, Func<HolderProcessView, string?> check)
     {
-        var problem = check(await ViewAsync(new GetHolderView()));
+        var view = await ViewAsync(new GetHolderView());
+        var problem = check(view);
+        var ok = view.Market?.Tickets is { State: not TicketStates.Stopped } tickets
+            ? $"ok\n{TicketViews.Describe(tickets)}" : "ok";
         http.Response.StatusCode = problem is null ? 200 : 503;
-        await http.Response.WriteAsync($"{problem ?? "ok"}\n", http.RequestAborted);
+        await http.Response.WriteAsync($"{problem ?? ok}\n", http.RequestAborted);
     }
 
     async Task<HolderProcessView> ViewAsync(GetHolderView question)

@@ -14,6 +14,7 @@ static class HolderHealth
         { Market: { Problem: not null, State: not OfferStates.Own } }
             => "the market is unreachable or refuses it, or another copy of it runs",
         { Market.State: OfferStates.Unfunded or OfferStates.Unreachable } => "it cannot make its offer",
+        { Market.Tickets.Problem: not null } => "its winning tickets expire unpaid; see `quil holder status`",
         { Market.Validator: { Problem: not null } or { State: ValidatorStates.Slashed } }
             => "its validator needs attention; see `quil validator status`",
         _ => null,

@@ -30,6 +30,16 @@ static class HolderMetrics
             "Reads of its present accounts that it has delayed since its start, for lack of pay.");
         OnChain("quil_holder_emission_units", now => (double)now.EmissionUnits, "Emission that it has earned in all.");
         OnChain("quil_holder_bond_units", now => (double)now.BondUnits, "Its bond.");
+        OnChain("quil_holder_bond_needed_units", now => (double)now.NeededUnits, "What its bond still lacks.");
+        OnChain("quil_holder_ticket_units", now => (double)now.TicketUnits, "Pay for tickets in all.");
+        Tickets("quil_holder_tickets_making", now => now.State == TicketStates.Making ? 1 : 0,
+            "1 while it makes tickets.");
+        Tickets("quil_holder_ticket_tries", now => now.Tries, "Tries for a ticket since its start.");
+        Tickets("quil_holder_tickets_won", now => now.Won, "Winning tickets since its start.");
+        Tickets("quil_holder_tickets_paid", now => now.Paid, "Those of them whose pay is final.");
+        Tickets("quil_holder_tickets_expired", now => now.Expired, "Those of them that expired unpaid.");
+        Tickets("quil_holder_bond_expected_seconds", now => now.SecondsToBond,
+            "The expected time until tickets complete its bond; 0 if that is unknown or done.");
         Validator("quil_validator_seats", now => now.Record?.Seats, "Its seats in open consensus.");
         Validator("quil_validator_power_units", now => (double?)now.Record?.PowerUnits, "Its weight in the draws.");
         Validator("quil_validator_votes", now => now.Record?.Votes.Count, "Votes of its seats in all.");
@@ -44,6 +54,9 @@ static class HolderMetrics
 
         void Validator(string name, Func<ValidatorProcessView, double?> read, string description)
             => OnChain(name, now => now.Validator is { } validator ? read(validator) ?? 0 : 0, description);
+
+        void Tickets(string name, Func<HolderTicketsView, double?> read, string description)
+            => OnChain(name, now => now.Tickets is { } tickets ? read(tickets) ?? 0 : 0, description);
 
         void OnChain(string name, Func<HolderMarketView, double> read, string description)
             => Gauge(name, now => now.Market is { } market ? read(market) : 0, description);

@@ -39,6 +39,8 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
     /// <summary>In units; zero without cores.</summary>
     public ulong FuelPrice { get; init; }
 
+    public TicketSettings Tickets { get; init; }
+
     /// <summary>Converts QUIL to units, rounding up; null if the text breaks <see cref="PriceRule"/>.</summary>
     public static ulong? ParsePrice(string? text)
         => decimal.TryParse(text?.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
@@ -59,6 +61,7 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
         else if (text is not null && !settings.IsStandalone)
             c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
         settings = settings.WithMarket(c).WithReadPrice(c).WithCores(c);
+        settings = settings with { Tickets = TicketSettings.Read(c, settings.MarketFile is not null) };
         c.Done();
         return settings;
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using QuilActors.Host.Settings;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -43,6 +44,8 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     /// <summary>In units; null for the setting's default.</summary>
     public ulong? FuelPrice { get; init; }
 
+    public TicketSettings Tickets { get; init; }
+
     /// <summary>Whether it follows the chain before it is drawn, if it validates.</summary>
     public bool FollowsAlways { get; init; }
 
@@ -61,7 +64,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
         {{Heading}}
         quil {
           holder { standalone = on, size = {{Size}}{{MarketFields}}{{ReadPriceField}}{{CoresField}}{{FuelPriceField}}
-                   account = {{(Account is { } account ? Quote(account) : "null")}} }
+                   account = {{(Account is { } account ? Quote(account) : "null")}}{{Tickets.Fields}} }
           node { name = {{Quote(Name)}}, data = {{Quote(Data)}}
                  key-file = "./node.key", genesis-file = "./genesis.json" }
           p2p { listen = "{{(IsListening ? Listen.ToString() : "off")}}"{{RelaysField}}{{PeersField}}

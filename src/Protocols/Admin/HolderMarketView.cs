@@ -11,12 +11,15 @@ static class OfferStates
     /// <summary>It has no address that accounts may dial.</summary>
     public const string Unreachable = "unreachable";
 
+    /// <summary>It has no offer yet, and makes tickets for the bond.</summary>
+    public const string Earning = "earning";
+
     public const string Connecting = "connecting", Closed = "closed", Unfunded = "unfunded", Offering = "offering",
         Offered = "offered", Leaving = "leaving", Left = "left";
 }
 
-/// <summary>A holder's offer, money and deals. Funded, rent, reads, work and emission, less fees, claims and the
-/// bond, equal what is available.</summary>
+/// <summary>A holder's offer, money and deals. Funded, rent, reads, work, emission and tickets, less fees, claims and
+/// the bond, equal what is available.</summary>
 /// <param name="Address">Where to send coins for the bond.</param>
 /// <param name="Frame">The newest final frame that the holder has read; 0 if none.</param>
 sealed record HolderMarketView(string State, string Address, ulong Frame)
@@ -65,7 +68,10 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
 
     public UInt128 EmissionUnits { get; init; }
 
-    internal UInt128 EarnedUnits => RentUnits + ReadUnits + WorkUnits + EmissionUnits;
+    /// <summary>What its tickets were paid in all.</summary>
+    public UInt128 TicketUnits { get; init; }
+
+    internal UInt128 EarnedUnits => RentUnits + ReadUnits + WorkUnits + EmissionUnits + TicketUnits;
 
     public UInt128 FeeUnits { get; init; }
 
@@ -79,6 +85,9 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
     public ulong? BondUnlocksAt { get; init; }
 
     public IReadOnlyList<HolderDealView> Deals { get; init; } = [];
+
+    /// <summary>Absent without a fair launch, and if its tickets are turned off.</summary>
+    public HolderTicketsView? Tickets { get; init; }
 
     /// <summary>Null unless it has chosen to validate. Its pay is a part of the emission.</summary>
     public ValidatorProcessView? Validator { get; init; }

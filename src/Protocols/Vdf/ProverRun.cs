@@ -82,6 +82,10 @@ public sealed class ProverRun : IDisposable
     /// <exception cref="InvalidOperationException">The stage is not Done.</exception>
     public ReadOnlyMemory<byte> Proof => _proof ?? throw new InvalidOperationException("there is no proof yet");
 
+    /// <summary>form(y), which is known before its proof; null until the squarings are done.</summary>
+    internal byte[]? Output
+        => Stage is VdfStage.Prove or VdfStage.Verify or VdfStage.Done ? Encode(_current![0].Load()) : null;
+
     /// <summary>The run is blocked until it receives forms, or other threads return their shares.</summary>
     public bool IsWaiting => Wanted is not null || (Stage == VdfStage.Prove && _own.Count == 0 && _lent.Count != 0);
 

@@ -31,7 +31,6 @@ namespace QuilActors.Actors.Tests.Chain;
 sealed class ChainWorld : IDisposable
 {
     static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(5);
-    static readonly byte[] TokenSecret = [1];
 
     readonly HashSet<(int, int)> _cuts = [];
     readonly Random _loss = new(7);
@@ -60,6 +59,8 @@ sealed class ChainWorld : IDisposable
         Nodes = [.. Seeds.Select((seed, i) => new ChainNode(this, i, seed))];
     }
 
+    public static byte[] TokenSecret { get; } = [1];
+
     public VirtualClock Engine { get; }
 
     public ConsensusProfile Profile { get; }
@@ -80,7 +81,10 @@ sealed class ChainWorld : IDisposable
         : SimVdfProver.Props(TokenSecret, TimeSpan.FromTicks(1));
 
     public Props Verifiers => HasRealProofs ? VdfVerifierPool.Props(Arithmetics)
-        : SimVdfVerifiers.Props(TokenSecret, TimeSpan.Zero);
+        : SimVdfVerifiers.Props(TokenSecret, CheckTime);
+
+    /// <summary>What the verification of a token takes.</summary>
+    public TimeSpan CheckTime { get; init; }
 
     /// <summary>Questions to nodes so far.</summary>
     public int Questions { get; set; }

@@ -38,12 +38,14 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     readonly HolderOptions _options;
     readonly HolderPorts _ports;
     readonly IActorRef _net;
+    readonly IActorRef? _tickets;
     readonly Queue<(Job Job, HolderStep Step)> _waiting = new();
 
     // Also remembers a failure, so that a damaged log is not read again for each request.
     Lazy<HolderAccounts> _accounts;
     Lazy<HolderPoller> _poller;
     HolderWorker? _worker;
+    HolderTicketsView? _ticketsView;
     Bytes32? _store, _lastStore;
     (string Text, Instant At)? _problem;
     Instant? _lastRequest;
@@ -53,7 +55,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     HolderActor(string name, HolderOptions options, HolderPorts ports, IActorRef net)
     {
         (_name, _options, _ports, _net) = (name, options, ports, net);
+        if (ports.Sale is { Tickets: { } tickets, Market.Genesis.Profile: var profile })
+            _tickets = Context.ActorOf(TicketActor.Props(options, profile, tickets), "tickets");
         Reset();
+        Receive<HolderTicketsView>(view => _ticketsView = view);
         Receive<RequestReceived>(OnRequest);
         Receive<Resume>(OnResume);
         Receive<Tick>(_ => OnTick());
@@ -67,6 +72,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     static Instant Now => Clock.Steady(Context.System);
 
     string? Problem => _problem is var (text, at) && Now - at < ProblemLasts ? text : null;
+
+    bool FollowsMarket => _ticketsView?.FollowsMarket == true;
 
     public static Props Props(NodeIdentity identity, SignatureScheme signatures, HolderPorts ports, IActorRef net)
     {
@@ -107,7 +114,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         var self = Self;
         var accounts = _accounts = new(() => _ports.Sale is { } sale
             ? new HolderAccounts(_options, sale.Disks, sale.Market.Terms) : new HolderAccounts(_options, _ports.Disk));
-        _poller = new(() => new HolderPoller(accounts.Value, _ports, Context.System, _net, Context.GetLogger(), Later));
+        _poller = new(() => new HolderPoller(
+            accounts.Value, _ports, Context.System, _net, Context.GetLogger(), Later, _tickets));
         _worker = _ports.Sale is { Runner: not null } ? new(Context.System, _options, _ports.Sale, Later) : null;
         (_store, _problem, _isScrubbing, _longJobs) = (null, null, false, 0);
         while (_waiting.TryDequeue(out var waiting))
@@ -200,7 +208,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             StartTicking();
         if (accounts is null)
             return;
-        _poller.Value.OnTick(Now);
+        _poller.Value.OnTick(Now, FollowsMarket);
         if (_worker is not null)
             Advance(new Job(_accounts), new HolderStep.Update(_worker.Expire));
         foreach (var node in accounts.RevokeTrust())
@@ -302,9 +310,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             if (get.Refreshes)
                 _poller.Value.Refresh();
             if (_ports.Sale is not null)
-                _poller.Value.OnTick(Now);
+                _poller.Value.OnTick(Now, FollowsMarket);
             var view = HolderViews.Of(_name, accounts, _lastRequest, Problem);
-            Sender.Tell(view with { Market = _poller.Value.View, Worker = _worker?.Core.View });
+            var market = _poller.Value.View is { } known ? known with { Tickets = _ticketsView } : null;
+            Sender.Tell(view with { Market = market, Worker = _worker?.Core.View });
         }
         catch (HolderDiskException e)
         {

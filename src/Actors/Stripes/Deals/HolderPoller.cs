@@ -15,9 +15,10 @@ namespace QuilActors.Actors.Stripes;
 /// most once per checkpoint, and only the deals that may have changed. A holder of one account asks the member that
 /// last called, and only after such a call.</summary>
 /// <param name="run">Runs a step in a later turn of the actor. Thread-safe.</param>
+/// <param name="tickets">The holder's <see cref="TicketActor"/>, if it has one.</param>
 sealed class HolderPoller(
     HolderAccounts accounts, HolderPorts ports, ActorSystem system, IActorRef net, ILoggingAdapter log,
-    Action<HolderStep> run)
+    Action<HolderStep> run, IActorRef? tickets)
 {
     const string NeedsUpgradedMarket
         = "if the market has not finished its upgrade from 0.4.0, offer no read price and no cores until it has";
@@ -48,12 +49,13 @@ sealed class HolderPoller(
     /// <summary>Makes the next poll read everything.</summary>
     public void Refresh() => _nextFullPoll = default;
 
-    public void OnTick(Instant now)
+    /// <param name="followsMarket">Its tickets need each checkpoint.</param>
+    public void OnTick(Instant now, bool followsMarket)
     {
         if (Client is null && ports.Sale is { } sale)
             Use(MarketClient.Over(system, net, sale.Market, sale.Checker));
         var isFull = ports.Sale is not null && now >= _nextFullPoll;
-        var isOffering = _market?.Plan is { Request: not null } or { State: OfferStates.Unfunded };
+        var isOffering = followsMarket || _market?.Plan is { Request: not null } or { State: OfferStates.Unfunded };
         if (_isBusy || now < _nextPoll || !(isFull || isOffering || !accounts.Lookups.IsEmpty))
             return;
         _isBusy = true;
@@ -84,7 +86,10 @@ sealed class HolderPoller(
     void Use(MarketClient client)
     {
         if (client.Genesis.Filter != Client?.Genesis.Filter)
-            _market = new HolderMarket(accounts, client.Genesis, Submit, text => log.Warning("{0}", text));
+        {
+            _market = new HolderMarket(accounts, client.Genesis, Submit, text => log.Warning("{0}", text))
+            { EarnsBond = tickets is not null };
+        }
         Client = client;
         LoadCheckpoint();
     }
@@ -180,6 +185,7 @@ sealed class HolderPoller(
         if (_announced != _market.Plan.State)
             log.Info("{0}", HolderViews.Describe(View!));
         _announced = _market.Plan.State;
+        tickets?.Tell(new BondRead(Client!, _market.Position!, _market.Plan.NeededUnits));
     }
 
     /// <summary>Requests go one at a time, since a node limits a visitor's concurrent calls.</summary>

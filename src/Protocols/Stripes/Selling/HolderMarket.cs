@@ -28,6 +28,9 @@ sealed class HolderMarket(
 
     public ChainId Chain => genesis.Chain;
 
+    /// <summary>The holder makes tickets while its bond is short.</summary>
+    public bool EarnsBond { get; init; }
+
     /// <summary>The newest verified state; null until the chain has been read.</summary>
     public MarketPosition? Position { get; private set; }
 
@@ -55,7 +58,7 @@ sealed class HolderMarket(
     {
         var size = accounts.IsLeaving ? 0 : (ulong)(accounts.Options.SizeBytes ?? 0);
         var wanted = new StorageOffer(accounts.Options.Key, addresses, size, price, 0);
-        Plan = OfferPlan.Of(Position!, wanted with { ReadPrice = readPrice, Compute = compute }, Profile);
+        Plan = OfferPlan.Of(Position!, wanted with { ReadPrice = readPrice, Compute = compute }, Profile, EarnsBond);
         if (Plan.Request is { } request && TryBegin(request.Kind, request.Subject, ResendFrames))
             send(request);
     }

@@ -52,6 +52,7 @@ static class HolderViews
             UnredeemedUnits = accounts.Deals.Aggregate(
                 UInt128.Zero, static (sum, deal) => sum + deal.Core.Billing.UnredeemedUnits),
             EmissionUnits = escrow.EmissionEarned,
+            TicketUnits = escrow.Tickets.Units,
             FeeUnits = escrow.FeesPaid,
             ClaimedUnits = escrow.Withdrawn,
             BondUnits = escrow.Bond,
@@ -70,6 +71,10 @@ static class HolderViews
             + "address, or set quil.p2p.relays",
         OfferStates.Unfunded => $"send {RoundedUp(view.NeededUnits)} QUIL to {view.ShownAddress} for the bond; the "
             + "offer is made when they arrive",
+        OfferStates.Earning => $"its tickets are earning the bond, which lacks {RoundedUp(view.NeededUnits)} QUIL; "
+            + "it makes an offer as soon as they cover the smallest one",
+        OfferStates.Offered when view.NeededUnits > 0
+            => "its offer is on the market, and grows as its tickets earn the rest of the bond",
         OfferStates.Offering => "waiting until its bond and offer are final",
         OfferStates.Offered => "its offer is on the market",
         OfferStates.Leaving => "it is leaving; keep it running until the accounts have moved their pieces",
@@ -85,7 +90,7 @@ static class HolderViews
         _ => null,
     };
 
-    static string RoundedUp(UInt128 units)
+    public static string RoundedUp(UInt128 units)
         => Math.Round((decimal)units / Emission.UnitsPerQuil, 4, MidpointRounding.ToPositiveInfinity)
             .ToString("0.####", CultureInfo.InvariantCulture);
 

@@ -136,14 +136,16 @@ public sealed class HouseNetwork
     }
 
     /// <summary>Starts a devnet of one member, which shares no secret with this network.</summary>
-    internal (SimNode Node, Genesis Genesis, Bytes32 Account) StartForeign(string name, int level = ChainLevel.Highest)
+    internal (SimNode Node, Genesis Genesis, Bytes32 Account) StartForeign(
+        string name, int level = ChainLevel.Highest, bool isFairLaunch = false)
     {
         AddIdentity(name);
         var random = _world.Stream($"network:{name}");
         var clusterKey = random.Bytes(KeyBytes);
         var account = new AccountKey(clusterKey, Signatures);
         _signatures.Register(account);
-        var genesis = new Genesis(HouseSettings.Devnet.Chain, new Bytes32(random.Bytes(KeyBytes)),
+        var profile = HouseSettings.Devnet.Chain with { IsFairLaunch = isFairLaunch };
+        var genesis = new Genesis(profile, new Bytes32(random.Bytes(KeyBytes)),
             Genesis.TimeMs + (long)_world.Now.TotalMilliseconds, random.Bytes(KeyBytes), Vocabulary.App, 0,
             [_identities[^1].PublicKey])
         { Level = level };
@@ -151,6 +153,10 @@ public sealed class HouseNetwork
         node.ForeignObserver = static _ => { };
         return (node, genesis, account.PublicKey);
     }
+
+    /// <summary>A core of a holder, for a network with the fake VDF.</summary>
+    internal Props TicketWorker(ConsensusProfile profile)
+        => SimTicketWorker.Props(_vdfSecret, profile, _settings.SquaringTime);
 
     /// <summary>Makes this member publish two conflicting frames whenever it leads.</summary>
     internal void Equivocate(SimNode node)

@@ -30,10 +30,10 @@ sealed class SimMarket
     readonly World _world;
     readonly HouseNetwork _network;
 
-    public SimMarket(World world, HouseNetwork network, int level = ChainLevel.Highest)
+    public SimMarket(World world, HouseNetwork network, int level = ChainLevel.Highest, bool isFairLaunch = false)
     {
         (_world, _network) = (world, network);
-        (Node, var genesis, _) = network.StartForeign("market", level);
+        (Node, var genesis, _) = network.StartForeign("market", level, isFairLaunch);
         File = new MarketFile(genesis, [SimNetwork.AddressOf(Node).WithPeer(network.IdentityOf(Node).PeerId)]);
         Node.ForeignObserver += Observe;
     }
@@ -52,6 +52,9 @@ sealed class SimMarket
 
     /// <summary>If set, a seller offers a core from its next start.</summary>
     public SimWorkers? Workers { get; set; }
+
+    /// <summary>For how long a seller makes tickets, from its next start.</summary>
+    public TicketGoal Tickets { get; set; }
 
     /// <summary>That of each seller.</summary>
     public UInt128 Bond => File.Terms.OfferBond(SimHolder.SizeBytes, BondPerTiB);
@@ -91,7 +94,12 @@ sealed class SimMarket
         HolderSale SaleOf(IAccountDisks disks, SimNodeContext context)
         {
             string[] addresses = [$"{SimNetwork.AddressOf(context.Node)}"];
-            HolderSale sale = new(file, Checker, disks, RentPerMiB << 20, () => addresses) { ReadPrice = ReadPrice };
+            HolderSale sale = new(file, Checker, disks, RentPerMiB << 20, () => addresses)
+            {
+                ReadPrice = ReadPrice,
+                Tickets = Tickets == TicketGoal.Off ? null
+                    : new(Tickets, 1, _network.TicketWorker(file.Genesis.Profile)),
+            };
             return Workers?.AddTo(sale, context) ?? sale;
         }
     }
