@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Validating;
@@ -96,7 +97,9 @@ static class HolderNode
             var relay = NodeRelay.Start(settings, transport, system);
             var validator = ledger is null ? null : new ValidatorAccess(ports.Sale!.Market,
                 system.ActorOf(ValidatorActor.Props(identity, ports.Sale, ledger, holder), "validator"));
-            await ServeAdminAsync(settings, system, validator, async question =>
+            var payer = MarketWalletActor.Start(system, new OrderFile(Path.Combine(settings.Node.Data, OrderFile.Name)),
+                () => WalletAsync(holder, identity));
+            await ServeAdminAsync(settings, system, validator, payer, async question =>
             {
                 var view = await Asking.Ask<HolderProcessView>(holder, question, ViewTimeout);
                 string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
@@ -117,14 +120,15 @@ static class HolderNode
     }
 
     static async Task ServeAdminAsync(
-        NodeSettings settings, ActorSystem system, ValidatorAccess? validator,
+        NodeSettings settings, ActorSystem system, ValidatorAccess? validator, MarketPayer payer,
         Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet, CancellationToken stop)
     {
         var (first, admin) = (await ask(new GetHolderView()).WaitAsync(stop), settings.Admin);
         var certificates = admin.TlsListen is null ? null : ServerCertificates.Of(settings);
         certificates?.Warn = line => system.Log.Warning("{0}", line);
-        var port = new HolderAdminPort(new HolderAdmin(AskWithCertificateAsync, findWallet, validator)
-            .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
+        var port = new HolderAdminPort(
+            new HolderAdmin(AskWithCertificateAsync, findWallet, validator) { Payer = payer }
+                .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
         var tls = admin.TlsListen is null ? null : GatewayTls.At(admin.TlsListen, certificates);
         await port.ServeAsync(admin.PlainListen, tls, admin.Socket, async () =>
         {

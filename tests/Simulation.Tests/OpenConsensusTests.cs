@@ -212,12 +212,11 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         _sim.Put("b", "after");
         for (var isSent = false; !isSent; _sim.Run(40))
         {
-            var position = _sim.World.Await(() => client.HolderAsync(payer.Identity.PublicKey, []), Patience).Value!;
-            var step = new EscrowPayment(position, client.Genesis.Profile, 0)
-                .Next(newcomer.Identity.Address, Market.Bond)!.Body;
+            var coins = _sim.World.Await(() => client.CoinsAsync(payer.Identity.Address), Patience).Value!;
+            var step = coins.ToFunds(client.Genesis.Profile, 0).Next(newcomer.Identity.Address, Market.Bond)!.Body;
             Assert.Null(_sim.World.Await(() => client.SubmitAsync(
-                step, position.Head, payer.Identity.PublicKey, one => one.Signed(payer.Identity.Seed)), Patience));
-            isSent = step is Transfer;
+                step, coins.Head, payer.Identity.PublicKey, one => one.Signed(payer.Identity.Seed)), Patience));
+            isSent = step is Transfer or Pay;
         }
         Until("the newcomer has an offer", () => Market.State.OfferOf(newcomer.Identity.PublicKey) is not null);
         Until("the object is on the holders", () => Storage.UnstripedBytes == 0);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Alerts;
 using QuilActors.Actors.Audit;
 using QuilActors.Actors.Logs;
+using QuilActors.Actors.Market;
 
 namespace QuilActors.Actors.Admin;
 
@@ -34,6 +35,9 @@ public sealed record NodeActors(
 
     /// <summary>/user/market.</summary>
     internal IActorRef Market { get; init; } = ActorRefs.Nobody;
+
+    /// <summary>Pays on the market that the account has joined; null for a node without /user/market-wallet.</summary>
+    internal MarketPayer? Payer { get; init; }
 
     /// <summary>/user/storage.</summary>
     internal IActorRef Storage { get; init; } = ActorRefs.Nobody;

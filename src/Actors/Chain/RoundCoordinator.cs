@@ -351,6 +351,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 : ChainRules.WasIncluded(head, request, request.RequestHash()) ? Verdict.Ignore
                 // The sender's head may have reached the level already.
                 : IMarketRequest.IsKind(request.Kind) && head.State.Level < ChainLevel.Market ? Verdict.Ignore
+                : CoinRules.IsEarly(request, head.State.Level) ? Verdict.Ignore
                 // At an old head, an honest peer's request expires too late.
                 : _rules.CheckRequest(request, head) != FrameReject.None
                     ? _round.Phase.Phase == ChainPhase.Syncing ? Verdict.Ignore : Verdict.Reject

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;
@@ -69,6 +70,9 @@ public abstract record WalletOrder;
 /// <summary>Pay an amount, in as many steps as the coins need.</summary>
 public sealed record PayOrder(Bytes32 To, UInt128 Units) : WalletOrder;
 
+/// <summary>Pay all coins, less the fees.</summary>
+sealed record PayAllOrder(Bytes32 To) : WalletOrder;
+
 /// <summary>Mint a coin from all final, unclaimed earnings.</summary>
 public sealed record ClaimOrder : WalletOrder;
 
@@ -81,6 +85,15 @@ public sealed record GetOrder(long Id);
 
 /// <summary>To /user/wallet. Answer: an array of <see cref="OrderState"/>, newest first.</summary>
 sealed record ListOrders;
+
+/// <summary>To /user/wallet, which reads the chain first. Answer: <see cref="WalletRead"/> or
+/// <see cref="WalletUnread"/>.</summary>
+sealed record GetWallet;
+
+sealed record WalletUnread(string Reason);
+
+/// <param name="Book">It must not be changed.</param>
+sealed record WalletRead(OrderBook Book, Funds Funds);
 
 public enum OrderPhase
 {
@@ -105,4 +118,17 @@ public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong 
     public int Reverts { get; init; }
 
     public string Description { get; init; } = "";
+
+    internal static OrderState Of(TrackedOrder order) => new(order.Id, order.Status switch
+    {
+        OrderStatus.Waiting => OrderPhase.Waiting,
+        OrderStatus.Included or OrderStatus.Final => OrderPhase.Done,
+        OrderStatus.Failed => OrderPhase.Failed,
+        _ => OrderPhase.Unknown,
+    }, order.Reason, order.Frame, order.Burned)
+    {
+        IsFinal = order.Status == OrderStatus.Final,
+        Reverts = order.Reverts,
+        Description = order.Description,
+    };
 }

@@ -33,7 +33,9 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
     {
         var proof = await AskAsync<FinalProof>(GetFinalProof.Instance);
         var status = await AskAsync<ChainStatus>(GetChainStatus.Instance);
-        var from = steps.Count == 0 ? ulong.MaxValue : steps.Min(static step => step.Since);
+        if (await AskAsync<FrameNode[]>(new GetBranch(ulong.MaxValue)) is not [var head, ..])
+            return null;
+        var from = steps.Select(static step => step.Since).Append(head.State.Final).Min();
         if (await AskAsync<FrameNode[]>(new GetBranch(from)) is not [{ State: var state }, ..] nodes)
             return null;
         var outcomes = OutcomesIn(nodes, [.. steps.Select(static step => step.Hash)]);
@@ -47,10 +49,14 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
         }
         var coins = (await AskAsync<CoinIndex>(new GetCoinIndex())).At(state.Coins).Of(owner);
         var final = Array.Find(nodes, node => node.Number == state.Final);
-        return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, coins.ById, outcomes)
+        var funds = new Funds(owner, coins, profile.FeesAt(state)) { CanPay = state.Level >= ChainLevel.Integrity };
+        return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, funds, outcomes)
         {
             Oldest = nodes[^1].Number,
-            Fees = profile.FeesAt(state),
+            // The coins of the final frame still tell of requests whose frames this node has skipped.
+            Proved = steps.Where(step => step.Since < nodes[^1].Number).SelectMany(step => step.Witnesses(owner))
+                .Distinct().Select(id => final?.State.Coins.Find(id)).OfType<Coin>()
+                .ToDictionary(static coin => coin.Id),
             Proof = proof.Certificate,
             IsBehind = status.Phase == ChainPhase.Syncing,
         };

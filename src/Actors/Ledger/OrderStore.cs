@@ -1,13 +1,92 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Orders;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>The wallet's orders in the journal.</summary>
-static class OrderStore
-{
-    public static CanonicalCodec<OrderBook> Codec { get; } = new("wallet.orders.1");
+/// <summary>The book as it is stored, or why it could not be read or written.</summary>
+readonly record struct StoredBook(OrderBook? Book, string? Failure = null);
 
-    public static NewestEvent<OrderBook> In(IJournal journal) => new(journal, "wallet", Codec);
+/// <summary>Where a wallet keeps its <see cref="OrderBook"/>. Thread-safe.</summary>
+interface IOrderStore
+{
+    /// <summary>Changes a copy of the book and stores it durably, while no other change runs.</summary>
+    Task<StoredBook> UpdateAsync(Action<OrderBook> change);
+}
+
+/// <summary>A wallet's orders in the journal.</summary>
+/// <param name="isExtended">Whether the network's level allows the second format.</param>
+/// <param name="warn">Tells the operator.</param>
+sealed class OrderStore(IJournal journal, string id, Func<bool> isExtended, Func<Instant> now, Action<string> warn)
+    : IOrderStore
+{
+    public const string Own = "wallet", OnMarket = "wallet/market";
+
+    readonly NewestEvent<OrderBook> _event = new(journal, id, Codec)
+    { ManifestOf = static book => book.IsExtended ? Codec.Manifest : FirstCodec.Manifest };
+    readonly Lock _gate = new();
+    Task _previous = Task.CompletedTask;
+
+    public static CanonicalCodec<OrderBook> Codec { get; } = new("wallet.orders.2");
+
+    public static LegacyEventCodec<OrderBook> FirstCodec { get; } = new("wallet.orders.1", OrderBook.Read);
+
+    /// <summary>Null until it has been read. It must not be changed.</summary>
+    public OrderBook? Book { get; private set; }
+
+    public static OrderStore Of(ActorSystem system, string id, ILoggingAdapter log) => new(system.Events().Journal!, id,
+        () => LevelStatus.Of(system).Level >= ChainLevel.Integrity, () => Clock.Now(system),
+        line => log.Warning(line));
+
+    public async Task<StoredBook> UpdateAsync(Action<OrderBook> change)
+    {
+        var turn = new TaskCompletionSource();
+        Task previous;
+        lock (_gate)
+            (previous, _previous) = (_previous, turn.Task);
+        try
+        {
+            await previous;
+            return await LoadAsync() is { } fault ? new(null, fault) : await ChangeAsync(change);
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+    }
+
+    async Task<StoredBook> ChangeAsync(Action<OrderBook> change)
+    {
+        var book = Book!.Copy();
+        book.IsExtended |= isExtended();
+        var before = Canonical.ToArray(book);
+        change(book);
+        if (!Canonical.ToArray(book).AsSpan().SequenceEqual(before) && await _event.SaveAsync(book, now()) is { } fault)
+            return new(null, $"the journal cannot be written: {fault}");
+        return new(Book = book);
+    }
+
+    async Task<string?> LoadAsync()
+    {
+        if (Book is not null)
+            return null;
+        try
+        {
+            var book = await _event.LoadAsync(new());
+            if (book is null)
+                warn("the stored orders are damaged and are no longer followed; see `quil token balance`");
+            Book = book ?? new();
+            return null;
+        }
+        catch (Exception e)
+        {
+            return $"the journal cannot be read: {e.Message}";
+        }
+    }
 }

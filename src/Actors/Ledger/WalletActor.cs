@@ -1,15 +1,13 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
@@ -17,43 +15,58 @@ namespace QuilActors.Actors.Ledger;
 /// order until it is final. A request is journaled before it is submitted.</summary>
 public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
 {
+    const ulong ResendFrames = 16;
+
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     readonly IActorRef _chain;
-    readonly Bytes32 _filter;
+    readonly Bytes32 _filter, _owner;
     readonly OpSigner _signer;
     readonly BranchReader _reader;
-    readonly NewestEvent<OrderBook> _store = OrderStore.In(Context.System.Events().Journal!);
+    readonly OrderStore _store;
+    readonly ResendTimer _resends = new(ResendFrames);
     readonly ILoggingAdapter _log = Context.GetLogger();
-    OrderBook _book = new();
+
+    /// <summary>Requests that were submitted for the first time, and have no answer yet.</summary>
+    readonly HashSet<Bytes32> _fresh = [];
+    readonly List<IActorRef> _askers = [];
     bool _isLoaded, _isReading, _isStale;
 
     WalletActor(IActorRef chain, Genesis genesis, NodeIdentity identity)
     {
-        (_chain, _filter) = (chain, genesis.Filter);
+        (_chain, _filter, _owner) = (chain, genesis.Filter, identity.Address);
         (_signer, _reader) = (new OpSigner(identity.Seed), new(chain, genesis.Profile, identity.Address));
+        _store = OrderStore.Of(Context.System, OrderStore.Own, _log);
         ReceiveAsync(Background.Handler<WalletOrder>(async what => Sender.Tell(await AcceptAsync(what))));
         ReceiveAsync(Background.Handler<GetOrder>(async get =>
         {
-            var fault = await LoadAsync();
-            Sender.Tell(_book.Orders.Where(order => order.Id == get.Id).Select(StateOf).FirstOrDefault()
-                ?? new OrderState(get.Id, OrderPhase.Unknown, fault ?? "", 0));
+            var (book, fault) = await LoadAsync();
+            Sender.Tell(book?.Find(get.Id) is { } order ? OrderState.Of(order)
+                : new OrderState(get.Id, OrderPhase.Unknown, fault ?? "", 0));
         }));
-        ReceiveAsync(Background.Handler<ListOrders>(async _ => Sender.Tell(await LoadAsync() is { } fault
-            ? new Status.Failure(new InvalidOperationException(fault))
-            : _book.Orders.Reverse().Select(StateOf).ToArray())));
+        ReceiveAsync(Background.Handler<ListOrders>(async _ =>
+        {
+            var (book, fault) = await LoadAsync();
+            Sender.Tell(book is null ? new Status.Failure(new InvalidOperationException(fault))
+                : book.Orders.Reverse().Select(OrderState.Of).ToArray());
+        }));
+        Receive<GetWallet>(_ =>
+        {
+            _askers.Add(Sender);
+            Self.Tell(new ReadDue());
+        });
         Receive<ReadDue>(_ => _isLoaded, _ => Read());
         ReceiveAsync(Background.Handler<ReadDue>(async _ =>
         {
-            if (await LoadAsync() is null)
-                Self.Tell(new ReadDue());
+            if ((await LoadAsync()).Failure is { } fault)
+                ReadLater(fault);
             else
-                ReadLater();
+                Self.Tell(new ReadDue());
         }));
         Receive<HeadChanged>(_ => Read());
         ReceiveAsync(Background.Handler<ReadEnded>(ended => AdvanceAsync(ended.View)));
-        Receive<RequestAccepted>(_ => { });
-        Receive<RequestRefused>(refused => OnRefused(refused.RequestHash, refused.Reason));
+        Receive<RequestAccepted>(accepted => { _fresh.Remove(accepted.RequestHash); });
+        ReceiveAsync(Background.Handler<RequestRefused>(OnRefusedAsync));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -63,13 +76,18 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
     public static Props Props(IActorRef chain, Genesis genesis, NodeIdentity identity)
         => NodeProps.Of(() => new WalletActor(chain, genesis, identity));
 
-    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    public IReadOnlyDictionary<string, object?> Inspect()
     {
-        ["orders"] = _book.Waiting.Count(),
-        ["current"] = _book.Waiting.FirstOrDefault()?.Description ?? "none",
-        ["request"] = _book.Waiting.FirstOrDefault()?.Steps is [.., var last] ? last.Hash.ToShortString() : "none",
-        ["not final"] = _book.Open.Count(),
-    };
+        var book = _store.Book ?? new();
+        return new Dictionary<string, object?>
+        {
+            ["orders"] = book.Waiting.Count(),
+            ["current"] = book.Waiting.FirstOrDefault()?.Description ?? "none",
+            ["request"] = book.Waiting.FirstOrDefault()?.Steps is [.., var last] ? last.Hash.ToShortString() : "none",
+            ["not final"] = book.Open.Count(),
+            ["history"] = book.History.Entries.Count,
+        };
+    }
 
     protected override void PreStart()
     {
@@ -79,112 +97,109 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <returns>Null once the book is loaded.</returns>
-    async Task<string?> LoadAsync()
+    async Task<StoredBook> LoadAsync()
     {
-        if (_isLoaded)
-            return null;
-        try
-        {
-            var book = await _store.LoadAsync(new());
-            if (book is null)
-                _log.Warning("the stored orders are damaged and are no longer followed; see `quil token balance`");
-            (_book, _isLoaded) = (book ?? _book, true);
-            return null;
-        }
-        catch (Exception e)
-        {
-            return $"the journal cannot be read: {e.Message}";
-        }
+        var stored = _isLoaded ? new(_store.Book) : await _store.UpdateAsync(static book => book.Recover());
+        _isLoaded = stored.Failure is null;
+        return stored;
     }
-
-    async Task<string?> SaveAsync()
-        => await _store.SaveAsync(_book, Now) is { } fault ? $"the journal cannot be written: {fault}" : null;
 
     async Task<OrderState> AcceptAsync(WalletOrder what)
     {
-        if ((await LoadAsync() ?? _book.WhyFull) is { } refusal)
-            return new(0, OrderPhase.Failed, refusal, 0);
-        var order = what switch
+        var goal = what switch
         {
-            PayOrder(var to, var units)
-                => _book.Add($"transfer {QuilOf(units)} QUIL to {CoinAddress.Format(to)}", new((to, units))),
-            CoinOrder(var request) => _book.Add($"{request.Kind}".ToLowerInvariant(), new(Request: request)),
-            _ => _book.Add("claim", new()),
+            PayOrder(var to, var units) => OrderGoal.Pay(to, units),
+            PayAllOrder(var to) => OrderGoal.PayAll(to),
+            CoinOrder(var request) => OrderGoal.Submit(new(request)),
+            _ => OrderGoal.Claim,
         };
-        if (await SaveAsync() is { } fault)
-            order.Fail(fault);
+        if ((await LoadAsync()).Failure is { } unread)
+            return new(0, OrderPhase.Failed, unread, 0);
+        var (now, refusal) = (Now, (string?)null);
+        var (stored, fault) = await _store.UpdateAsync(book =>
+        {
+            book.Bind(_filter, _owner);
+            if ((refusal = book.WhyFull) is null)
+                book.Add(goal, now);
+        });
         Self.Tell(new ReadDue());
-        return StateOf(order);
+        return (fault ?? refusal) is { } reason ? new(0, OrderPhase.Failed, reason, 0)
+            : OrderState.Of(stored!.Orders[^1]);
     }
 
-    /// <summary>Never called from an asynchronous handler, whose scheduler the read would outlive.</summary>
+    /// <summary>Never called from an asynchronous handler, whose scheduler the read would outlive. An idle wallet does
+    /// not read: only its own orders spend its coins, so the history finds them later.</summary>
     void Read()
     {
         _isStale = _isReading;
-        if (_isReading || !_book.Open.Any())
+        if (_isReading || !_isLoaded || _store.Book is not { } book || (!book.IsBusy && _askers.Count == 0))
             return;
         _isReading = true;
-        Background.Pipe(() => _reader.ReadAsync([.. _book.Open.SelectMany(static order => order.Steps)]), Self,
+        Background.Pipe(() => _reader.ReadAsync(book.Unsettled), Self,
             success: view => new ReadEnded(view), failure: _ => new ReadEnded(null));
     }
 
-    void ReadLater() => Timers.StartSingleTimer(nameof(ReadDue), new ReadDue(), RetryAfter);
+    void ReadLater(string reason)
+    {
+        Answer(new WalletUnread(reason));
+        Timers.StartSingleTimer(nameof(ReadDue), new ReadDue(), RetryAfter);
+    }
+
+    void Answer(object answer)
+    {
+        _askers.ForEach(asker => asker.Tell(answer));
+        _askers.Clear();
+    }
 
     async Task AdvanceAsync(BranchView? view)
     {
         _isReading = false;
         if (view is null)
         {
-            ReadLater();
+            ReadLater("the node is still loading the chain");
             return;
         }
-        var before = _book.Open.Select(static order => (order, order.Status)).ToList();
-        var request = _book.Advance(view, _filter, _signer.PublicKey, Now);
-        foreach (var (order, status) in before)
+        var (before, now, signed) = (_store.Book!, Now, (IReadOnlyList<Request>)[]);
+        var (book, fault) = await _store.UpdateAsync(one =>
         {
-            if (order.Status != status && order.Reason.Length > 0
+            one.Bind(_filter, _owner);
+            signed = one.Advance(view, Sign, now);
+        });
+        if (book is null)
+        {
+            ReadLater(fault!);
+            return;
+        }
+        foreach (var old in before.Open)
+        {
+            if (book.Find(old.Id) is { Reason.Length: > 0 } order && order.Status != old.Status
                 && (order.Reverts > 0 || order.Status == OrderStatus.Unknown))
                 _log.Warning("order {0} ({1}): {2}; see `quil token orders`", order.Id, order.Description,
                     order.Reason);
         }
-        var fault = await SaveAsync();
-        if (request is not null && fault is not null)
-            OnRefused(request.RequestHash(), fault);
-        else if (request is not null)
-            _chain.Tell(new SubmitRequest(request with { Signature = _signer.Sign(request.RequestHash()) }));
+        var due = _resends.Due(book.Pending, view.ExecutedUpTo).Union(signed).ToList();
+        _fresh.ExceptWith(due.Select(static request => request.RequestHash()));
+        _fresh.UnionWith(signed.Select(static request => request.RequestHash()));
+        due.ForEach(request => _chain.Tell(new SubmitRequest(request)));
+        Answer(new WalletRead(book, view.Funds));
         if (_isStale)
             Self.Tell(new ReadDue());
     }
 
-    void OnRefused(Bytes32 hash, string reason)
+    Request Sign(Request request)
     {
-        _book.OnRefused(hash, reason);
-        ReadLater();
+        var own = request with { PublicKey = _signer.PublicKey };
+        return own with { Signature = _signer.Sign(own.RequestHash()) };
     }
 
-    static string QuilOf(UInt128 units)
+    /// <summary>A request that was submitted before may have reached peers, so its refusal decides nothing.</summary>
+    async Task OnRefusedAsync(RequestRefused refused)
     {
-        var (whole, rest) = UInt128.DivRem(units, Emission.UnitsPerQuil);
-        var fraction = (decimal)rest / Emission.UnitsPerQuil;
-        return $"{whole}{fraction.ToString(".############", CultureInfo.InvariantCulture)}";
+        if (!_fresh.Remove(refused.RequestHash))
+            return;
+        await _store.UpdateAsync(book => book.OnRefused(refused.RequestHash, refused.Reason));
+        Timers.StartSingleTimer(nameof(ReadDue), new ReadDue(), RetryAfter);
     }
-
-    static OrderState StateOf(TrackedOrder order)
-        => new(order.Id, PhaseOf(order.Status), order.Reason, order.Frame, order.Burned)
-        {
-            IsFinal = order.Status == OrderStatus.Final,
-            Reverts = order.Reverts,
-            Description = order.Description,
-        };
-
-    static OrderPhase PhaseOf(OrderStatus status) => status switch
-    {
-        OrderStatus.Waiting => OrderPhase.Waiting,
-        OrderStatus.Included or OrderStatus.Final => OrderPhase.Done,
-        OrderStatus.Failed => OrderPhase.Failed,
-        _ => OrderPhase.Unknown,
-    };
 
     sealed record ReadDue;
 

@@ -33,6 +33,13 @@ interface IMarketClient
     /// <see cref="MarketQuery.AccountsMax"/>.</param>
     Task<MarketResult<MarketPosition>> HolderAsync(Bytes32 holderKey, IReadOnlyList<Bytes32> accounts);
 
+    /// <summary>The escrow and the coins of any address.</summary>
+    /// <param name="ids">Coins of any owner to look up; at most <see cref="CoinQuery.IdsMax"/>.</param>
+    Task<MarketResult<CoinStatement>> CoinsAsync(Bytes32 address, IReadOnlyList<Bytes32>? ids = null);
+
+    /// <summary>Null if none of the nodes that were asked has the frames in which the coin was spent.</summary>
+    Task<CoinTrace?> TraceAsync(CoinQuery query);
+
     /// <summary>All offers, which can be megabytes.</summary>
     Task<MarketResult<OfferList>> OffersAsync();
 
@@ -50,4 +57,8 @@ interface IMarketClient
     /// later read shows whether it took effect.</summary>
     /// <returns>Null if a node says that it has pooled the request.</returns>
     Task<string?> SubmitAsync(IRequestBody body, MarketHead head, Bytes32 signerKey, Func<Request, Request> sign);
+
+    /// <summary>Submits a signed request.</summary>
+    /// <returns>Null if a node says that it has pooled the request.</returns>
+    Task<string?> SubmitAsync(Request request);
 }

@@ -23,6 +23,9 @@ sealed class MarketClient(
     /// <summary>Nodes tried for one call; the next call continues with the others.</summary>
     const int AttemptsMax = 4;
 
+    /// <summary>A request that is this much older goes to the next node first.</summary>
+    const ulong RotateFrames = 32;
+
     const string NoNodes = "no node of the market is connected";
     const string MayHaveLeft = "if the market's nodes have moved or left, get a newer market.json";
 
@@ -31,6 +34,9 @@ sealed class MarketClient(
 
     readonly Lock _gate = new();
     volatile uint _reader = first;
+
+    /// <summary>The last list of several pages with its ledger root, since a wallet polls.</summary>
+    volatile Tuple<Bytes32, CoinStatement>? _pages;
     ulong _newestFrame;
 
     public Genesis Genesis => genesis;
@@ -86,6 +92,51 @@ sealed class MarketClient(
     public Task<MarketResult<MarketPosition>> HolderAsync(Bytes32 holderKey, IReadOnlyList<Bytes32> accounts)
         => PositionAsync(MarketQuery.OfHolder(holderKey, accounts));
 
+    /// <summary>Pages of different frames could count a coin and its change, so a new frame begins the list again.
+    /// </summary>
+    public async Task<MarketResult<CoinStatement>> CoinsAsync(Bytes32 address, IReadOnlyList<Bytes32>? ids = null)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var first = await QueryAsync(MarketQuery.OfCoins(address, new(ids ?? [])), PageTimeout);
+            if (!first.IsOk)
+                return first.Failure;
+            var (all, root) = (first.Value.ToStatement(address), first.Value.Balance.LedgerRoot);
+            if (all is { IsPartial: true, Level: > 0 } && _pages is var (known, listed)
+                && (known, listed.Escrow.Owner) == (root, address))
+                return all with { Coins = listed.Coins, IsPartial = listed.IsPartial };
+            var isSame = true;
+            for (var pages = 1; isSame && all is { IsPartial: true, Level: > 0 } && pages < CoinStatement.PagesMax;)
+            {
+                var query = new CoinQuery([]) { After = (all.Coins[^1].Amount, all.Coins[^1].Id) };
+                var answer = (await QueryAsync(MarketQuery.OfCoins(address, query), PageTimeout)).Value;
+                if (isSame = answer?.Coins is not null && answer.Balance.LedgerRoot == root)
+                {
+                    var page = answer!.ToStatement(address);
+                    all = all with { Coins = [.. all.Coins, .. page.Coins], IsPartial = page.IsPartial };
+                    pages++;
+                }
+            }
+            if (isSame && all.Coins.Count >= CoinQuery.PageCoins)
+                _pages = Tuple.Create(root, all);
+            if (isSame || attempt == AttemptsMax)
+                return all;
+        }
+    }
+
+    public async Task<CoinTrace?> TraceAsync(CoinQuery query)
+    {
+        if (Trust.IsExpired(now()))
+            return null;
+        foreach (var node in Attempts(_reader))
+        {
+            if ((await AskAsync(node, new([], [], []) { Coins = query }, Timeout, floor: 0)).Value?.Coins?.Trace
+                is { } trace)
+                return trace;
+        }
+        return null;
+    }
+
     /// <summary>Each page is complete at its own final frame.</summary>
     public async Task<MarketResult<OfferList>> OffersAsync()
     {
@@ -128,15 +179,19 @@ sealed class MarketClient(
         return LevelStanding.Unknown;
     }
 
-    /// <summary>A node can accept a request and drop it, or refuse a valid one. So the request's hash selects the node,
-    /// which makes a repetition likely to reach another, and a refusal is tried elsewhere.</summary>
-    public async Task<string?> SubmitAsync(
-        IRequestBody body, MarketHead head, Bytes32 signerKey, Func<Request, Request> sign)
+    public Task<string?> SubmitAsync(IRequestBody body, MarketHead head, Bytes32 signerKey, Func<Request, Request> sign)
+        => SubmitAsync(sign(
+            new PricedRequest(body).ToRequest(genesis.Filter, 0, head.Frame + MarketHead.RequestFrames, signerKey)));
+
+    /// <summary>A node can accept a request and drop it, or refuse a valid one. So the request's hash and the newest
+    /// frame select the node, which makes a repetition likely to reach another, and a refusal is tried elsewhere.
+    /// </summary>
+    public async Task<string?> SubmitAsync(Request request)
     {
-        var request = sign(
-            new PricedRequest(body).ToRequest(genesis.Filter, 0, head.Frame + MarketHead.RequestFrames, signerKey));
+        var start = (request.RequestHash().Prefix >> 48)
+            + ((NewestFrame() + MarketHead.RequestFrames - request.Expires) / RotateFrames);
         string? refusal = null, failure = null;
-        foreach (var node in Attempts((uint)(request.RequestHash().Prefix >> 48)))
+        foreach (var node in Attempts((uint)start))
         {
             var response = await link(node, MarketWire.Encode(request), Timeout);
             if (response.Value is [(byte)MarketReply.Ok])
@@ -207,7 +262,13 @@ sealed class MarketClient(
         var response = await link(node, MarketWire.Encode(query), timeout);
         if (query.Validators is null && response.Value is [(byte)MarketReply.Opened, ..])
             return await AskAsync(node, query with { Validators = [] }, timeout, floor);
-        var decoded = Decode<MarketAnswer>(response);
+        if (query.Coins is not null && response.Value is [(byte)MarketReply.Refused, ..])
+        {
+            // The node is of version 0.6.0 or older, and the next one may be newer.
+            Interlocked.Increment(ref _reader);
+            return await AskAsync(node, query with { Coins = null }, timeout, floor);
+        }
+        var decoded = query.Coins is null ? Decode<MarketAnswer>(response) : Unwrap(Decode<CoinReply>(response));
         if (decoded.Value is not { } answer)
             return decoded;
         var trail = MarketChecker.MissingTrail(genesis, answer, trusted) is { } missing
@@ -231,6 +292,8 @@ sealed class MarketClient(
             && Canonical.TryRead<T>(response.Value.AsSpan(1), out var value)
             ? value : MarketWire.ReasonOf(response.Value);
     }
+
+    static MarketResult<MarketAnswer> Unwrap(MarketResult<CoinReply> reply) => new(reply.Value?.Answer, reply.Failure);
 
     ulong NewestFrame()
     {

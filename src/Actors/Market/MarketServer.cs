@@ -162,6 +162,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
         {
             Owners = light.Coins,
             SeatTrail = light.Seats,
+            Branch = [.. (await _consensus.Ask<FrameNode[]>(new GetBranch(0), AskTimeout))
+                .SkipWhile(node => node.Selector != final.Selector)],
             Level = final.State.Validators.IsOpen
                 ? await _consensus.Ask<LevelStanding>(new GetLevelStanding(), AskTimeout) : LevelStanding.Unknown,
         });

@@ -110,6 +110,12 @@ public static class NodeSupervisor
             Mix = ports.Mix is not { } mix ? ActorRefs.Nobody : system.ActorOf(MixActor.Props(
                 mix, new MixPorts(ports.Identity, ports.Signatures, ports.RandomBytes.Invoke, net, consensus)), "mix"),
         };
+        var storage = actors.Storage;
+        actors = actors with
+        {
+            Payer = MarketWalletActor.Start(system, OrderStore.Of(system, OrderStore.OnMarket, system.Log), async ()
+                => (await storage.Ask<object>(new GetJoinedMarket(), StorageCommand.Timeout) as JoinedMarket)?.Wallet),
+        };
         if (ports.Vault is { } vault)
             actors = actors with { Comms = system.ActorOf(CommsSupervisor.Props(ports, vault, actors), "comms") };
         if (ports.SharedFiles is not null)
@@ -137,6 +143,7 @@ public static class NodeSupervisor
         system.Events().Register(KeyJournal.Codec);
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
+        system.Events().Register(OrderStore.FirstCodec);
         system.Events().Register(PenaltyActor.Codec);
         system.Events().Register(AuditStore.Codec);
         system.Events().Register(LogStore.Codec);

@@ -8,7 +8,10 @@ static class TokenCommand
 {
     public static Command Build(CliContext context) => Verb.Group("token", "Show, claim and send coins",
         Balance(context), Coins(context), Transfer(context), Claim(context), Split(context), Merge(context),
-        OrderVerbs.List(context), OrderVerbs.Wait(context), VerifiedBalance.Build(context));
+        TokenVerbs.Of(context, "orders", "List recent orders and their state", static (_, run) => run.OrdersAsync()),
+        Wait(context),
+        TokenVerbs.Of(context, "history", "List what was received and spent", static (_, run) => run.HistoryAsync()),
+        VerifiedBalance.Build(context));
 
     static Argument<string?> AddressArgument() => new("address")
     {
@@ -16,72 +19,57 @@ static class TokenCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    static Option<bool> WaitOption()
+        => new("--wait") { Description = "wait until the order is final, not just included in a frame" };
+
     static Command Balance(CliContext context)
     {
         var whose = AddressArgument();
-        var verb = Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
-            cancel) =>
-        {
-            var owner = await OwnerAsync(admin, parsed.GetValue(whose), cancel);
-            var view = await admin.CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, owner), cancel);
-            print.One(view, AdminJson.Default.BalanceView,
-                ("address", view.ShownAddress),
-                ("in hex", view.Address.ToString()),
-                ("balance", $"{Units.Quil(view.Units)}  ({Units.Count(view.Coins, "coin")})"),
-                ("to claim", view.ClaimableUnits is { } units ? Units.Quil(units) : "-"),
-                ("of all", Units.Quil(view.CirculatingUnits)),
-                ("frame", $"{view.Frame}{(view.Warning is null ? "" : $"; {view.Warning}")}"));
-        }, whose);
-        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.BalanceAsync(parsed.GetValue(whose)));
+        return TokenVerbs.Of(context, "balance", "Show the balance and claimable earnings",
+            (parsed, run) => run.BalanceAsync(parsed.GetValue(whose)), whose);
     }
 
     static Command Coins(CliContext context)
     {
         var whose = AddressArgument();
-        return Verb.Ask(context, "coins", "List coins, largest first", async (parsed, admin, print, cancel)
-            => print.List(
-                (await admin.CallAsync(TokenRoutes.ListCoins.With(
-                    TokenRoutes.Address, await OwnerAsync(admin, parsed.GetValue(whose), cancel)), cancel)).Items,
-                AdminJson.Default.CoinView,
-                new("COIN", coin => coin.Id.ToString()),
-                new("AMOUNT", coin => Units.Quil(coin.Units), Right: true),
-                new("FRAME", coin => coin.Frame.ToString(CultureInfo.InvariantCulture), Right: true)), whose);
+        return TokenVerbs.Of(context, "coins", "List coins, largest first",
+            (parsed, run) => run.CoinsAsync(parsed.GetValue(whose)), whose);
     }
 
     static Command Transfer(CliContext context)
     {
         var to = new Argument<string>("address")
-        { Description = "recipient's address, shown by `quil token balance` on its node" };
-        var amount = new Argument<string>("amount") { Description = "amount in QUIL, e.g. 1.5" };
-        var yes = new Option<bool>("--yes") { Description = "do not ask before paying an unknown address" };
-        var verb = OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (
-            parsed, admin, cancel) =>
+        { Description = "recipient's address, shown by `quil wallet address` or `quil token balance`" };
+        var amount = new Argument<string?>("amount")
+        { Description = "amount in QUIL, e.g. 1.5", Arity = ArgumentArity.ZeroOrOne };
+        var all = new Option<bool>("--all") { Description = "send the whole balance, less the fees" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "show the amount and the fee, and send nothing" };
+        var yes = new Option<bool>("--yes")
+        { Description = "do not ask before paying an unknown address, or sending the whole balance" };
+        var wait = WaitOption();
+        return TokenVerbs.Of(context, "transfer", "Send coins to an address", (parsed, run) =>
         {
-            var payee = await AddressInput.OnOwnChainAsync(admin, parsed.GetValue(to)!, cancel);
-            var units = Amount(parsed.GetValue(amount)!);
-            if (context.IsInteractive && !parsed.GetValue(yes)
-                && await admin.CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{payee}"), cancel)
-                    is { IsKnown: false } unknown)
-                await ConfirmAsync(context, unknown, parsed.GetValue(amount)!.Trim(), cancel);
-            return await admin.CallAsync(TokenRoutes.Transfer, new TransferRequest(payee, units), cancel);
-        }, to, amount, yes);
-        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.TransferAsync(
-            parsed.GetValue(to)!, Amount(parsed.GetValue(amount)!)));
+            if (parsed.GetValue(all) == (parsed.GetValue(amount) is not null))
+                throw new CliException(ExitCode.Usage, "Usage", "give either an amount or --all");
+            var units = parsed.GetValue(amount) is { } text ? Amount(text) : (UInt128?)null;
+            return parsed.GetValue(dryRun) ? run.QuoteAsync(parsed.GetValue(to)!, units) : run.TransferAsync(
+                parsed.GetValue(to)!, units, context.IsInteractive && !parsed.GetValue(yes), parsed.GetValue(wait));
+        }, to, amount, all, dryRun, yes, wait);
     }
 
-    static async Task ConfirmAsync(CliContext context, BalanceView payee, string amount, CancellationToken cancel)
+    static Command Claim(CliContext context)
     {
-        context.Complain($"The chain has no record of this address:\n  {payee.ShownAddress}\n  {payee.Address}");
-        if (payee.Warning is not null)
-            context.Complain("This node may be behind; see `quil status`.");
-        if (!await context.AgreesAsync($"Coins sent to a wrong address are lost. Send {amount} QUIL?", cancel))
-            throw new CliException(ExitCode.Failed, "Declined", "nothing was sent", "check the address, or add --yes");
+        var wait = WaitOption();
+        return TokenVerbs.Of(context, "claim", "Turn the earnings of final frames into a coin",
+            (parsed, run) => run.ClaimAsync(parsed.GetValue(wait)), wait);
     }
 
-    static Command Claim(CliContext context) => MarketTokenVerbs.AddTo(
-        OrderVerbs.Placing(context, "claim", "Turn the earnings of final frames into a coin",
-            static (_, admin, cancel) => admin.CallAsync(TokenRoutes.Claim, cancel)),
-        context, static (_, market) => market.ClaimAsync());
+    static Command Wait(CliContext context)
+    {
+        var id = new Argument<long>("order") { Description = "order number from `quil token orders`" };
+        return TokenVerbs.Of(context, "wait", "Wait until an order is final",
+            (parsed, run) => run.WaitAsync(parsed.GetValue(id)), id);
+    }
 
     static Command Split(CliContext context)
     {
@@ -110,11 +98,14 @@ static class TokenCommand
     static Command Order<TRequest>(
         CliContext context, string name, AdminRoute<TRequest, OrderView> route, string description,
         Func<ParseResult, TRequest> request, params Symbol[] parameters)
-        => OrderVerbs.Placing(context, name, description,
-            (parsed, admin, cancel) => admin.CallAsync(route, request(parsed), cancel), parameters);
-
-    static async Task<string?> OwnerAsync(AdminClient admin, string? text, CancellationToken cancel)
-        => string.IsNullOrEmpty(text) ? null : $"{await AddressInput.OnOwnChainAsync(admin, text, cancel)}";
+    {
+        var wait = WaitOption();
+        return Verb.Ask(context, name, description, async (parsed, admin, _, cancel) =>
+        {
+            var run = new TokenVerbs(context, parsed, admin, isOnMarket: false, cancel);
+            await run.FinishAsync(await run.PlaceAsync(route, request(parsed)), parsed.GetValue(wait));
+        }, [.. parameters, wait]);
+    }
 
     static Bytes32 Id(string text, string what) => Bytes32.TryParse(text.Trim(), out var id) ? id
         : throw new CliException(ExitCode.Usage, "BadId", $"'{text}' is not a valid {what} id", "use 64 hex digits");

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Stripes;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
@@ -15,6 +16,8 @@ sealed class HolderAdmin(
     Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet,
     ValidatorAccess? validator = null)
 {
+    public MarketPayer? Payer { get; init; }
+
     public IReadOnlyList<AdminHandler> Handlers =>
     [
         ProbeEndpoints.Live,
@@ -28,7 +31,7 @@ sealed class HolderAdmin(
         HolderRoutes.RestoreTrash.Handle(http => OrderAsync(http, TrashOrder.Restore)),
         HolderRoutes.EmptyTrash.Handle(http => OrderAsync(http, TrashOrder.Empty)),
         MarketRoutes.Get.Handle(_ => MarketAsync()),
-        .. new MarketTokenEndpoints(WalletAsync).Handlers,
+        .. new MarketTokenEndpoints(WalletAsync, () => Payer).Handlers,
         .. new ValidatorEndpoints(validator, WalletAsync).Handlers,
     ];
 

@@ -36,7 +36,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
         MarketRoutes.OpenConsensus.Handle(OpenConsensusAsync),
         MarketRoutes.VoteForLevel.Handle(_ => VoteForLevelAsync(supports: true)),
         MarketRoutes.WithdrawLevelVote.Handle(_ => VoteForLevelAsync(supports: false)),
-        .. new MarketTokenEndpoints(WalletAsync).Handlers,
+        .. new MarketTokenEndpoints(WalletAsync, () => context.Actors.Payer).Handlers,
     ];
 
     Genesis Genesis => context.Genesis ?? throw Starting();
@@ -143,8 +143,7 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task<MarketWallet> WalletAsync() => await JoinedAsync() is { } joined
-        ? new MarketWallet(joined.Client, joined.Account, (request, escrow) => Sign(joined, request, escrow),
-            joined.BudgetUnits)
+        ? joined.Wallet
         : throw Conflict("this account has not joined a market",
             "run `quil account join market.json --budget N`, or leave out --market for this node's own coins");
 
@@ -195,10 +194,6 @@ sealed class MarketEndpoints(AdminContext context) : ICommandPalette
     }
 
     Task<T> AskAsync<T>(IActorRef actor, object question) => actor.Ask<T>(question, context.AskTimeout);
-
-    static Request Sign(JoinedMarket joined, Request request, Escrow escrow)
-        => joined.Keys().SignerAt(escrow) is { } key ? key.Sign(request with { PublicKey = key.PublicKey })
-            : throw new AdminException(409, AdminErrors.Conflict, MarketAccess.HasOtherKey);
 
     static AdminException Conflict(string message, string remedy) => new(409, AdminErrors.Conflict, message, remedy);
 

@@ -1,69 +1,109 @@
+using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The key with which an account or holder owns money on a market.</summary>
-/// <param name="Sign">Signs with the key that the escrow names.</param>
-/// <param name="KeepUnits">The escrow balance below which the node would put withdrawn coins back.</param>
-sealed record MarketWallet(
-    IMarketClient Client, Bytes32 Key, Func<Request, Escrow, Request> Sign, UInt128 KeepUnits = default);
-
-/// <summary>Routes for money on a market, at members and at holders. They keep no state: each call submits one step.
-/// </summary>
+/// <summary>Routes for money on a market, at members and at holders.</summary>
 /// <param name="find">Throws an <see cref="AdminException"/> if the node has no market.</param>
-sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalette
+sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPayer?> payer) : ICommandPalette
 {
+    const string Kept = "see `quil token balance --market`; a bond, reserved rent and an account's budget stay in the "
+        + "escrow";
+
     public string Name => "market";
 
     public IReadOnlyList<AdminHandler> Handlers =>
     [
-        MarketRoutes.GetBalance.Handle(_ => BalanceAsync()),
-        MarketRoutes.Claim.Handle(_ => StepAsync(static payment => payment.Claim(), "there is nothing to claim")),
+        MarketRoutes.GetBalance.Handle(BalanceAsync),
+        MarketRoutes.ListCoins.Handle(async http => PaymentViews.CoinsOf((await ReadAsync(http)).Coins.Coins)),
+        MarketRoutes.ListOrders.Handle(async _
+            => new ItemList<OrderView>([.. Require(await Payer.ReadAsync()).Orders.Reverse().Select(ViewOf)])),
+        MarketRoutes.GetOrder.Handle(OrderAsync),
+        MarketRoutes.GetHistory.Handle(_ => HistoryAsync()),
+        MarketRoutes.GetQuote.Handle(QuoteAsync),
+        MarketRoutes.Pay.Handle(async http => ViewOf(await PlaceAsync(await GoalAsync(http, MarketRoutes.Pay)))),
+        MarketRoutes.Withdraw.Handle(async _ => ViewOf(await PlaceAsync(OrderGoal.Claim))),
+        MarketRoutes.Claim.Handle(_ => StepAsync(static funds => funds.Claim(), "there is nothing to claim")),
         MarketRoutes.Transfer.Handle(TransferAsync),
     ];
 
+    MarketPayer Payer => payer() ?? throw AdminException.NotFound("this node keeps no orders on a market");
+
     public static T Require<T>(MarketResult<T> result)
         where T : class
-        => result.IsOk ? result.Value : throw Unavailable(result.Failure);
+        => result.IsOk ? result.Value : throw new AdminException(503, AdminErrors.Unavailable, result.Failure,
+            "check that the market's nodes run and can be reached");
 
-    async Task<MarketBalanceView> BalanceAsync()
+    async Task<MarketBalanceView> BalanceAsync(HttpContext http)
     {
-        var (position, payment) = await ReadAsync(await find());
-        return ViewOf(position, payment);
+        var (wallet, coins) = await ReadAsync(http);
+        return ViewOf(coins, coins.Escrow.Owner == wallet.Address ? wallet : wallet with { KeepUnits = 0 });
     }
+
+    async Task<OrderView> OrderAsync(HttpContext http)
+    {
+        var id = PaymentViews.OrderIdOf(http);
+        return Require(await Payer.ReadAsync()).Find(id) is { } order ? ViewOf(order)
+            : PaymentViews.Of(new(id, OrderPhase.Unknown, "", 0));
+    }
+
+    async Task<HistoryList> HistoryAsync()
+    {
+        var wallet = await find();
+        var (state, chain) = (await Payer.AdvanceAsync(wallet), wallet.Client.Genesis.Chain);
+        return state.IsOk ? HistoryList.Of(state.Value.Book.History, chain, state.Value.Coins.Warning)
+            : HistoryList.Of(Require(await Payer.ReadAsync()).History, chain, $"it may be out of date: {state.Failure}");
+    }
+
+    async Task<QuoteView> QuoteAsync(HttpContext http)
+    {
+        var (goal, wallet) = (PaymentViews.QuotedGoalOf(http), await find());
+        var coins = Require(await wallet.Client.CoinsAsync(wallet.Address));
+        return PaymentViews.Quote(Require(await Payer.ReadAsync()), wallet.FundsOf(coins), goal);
+    }
+
+    async Task<OrderGoal> GoalAsync<T>(HttpContext http, AdminRoute<TransferRequest, T> route)
+        => PaymentViews.GoalOf(await route.ReadAsync(http, (await find()).Client.Genesis.Chain));
+
+    async Task<TrackedOrder> PlaceAsync(OrderGoal goal) => Accepted(await Payer.PlaceAsync(await find(), goal));
 
     async Task<MarketStepView> TransferAsync(HttpContext http)
     {
-        var asked = await MarketRoutes.Transfer.ReadAsync(http, (await find()).Client.Genesis.Chain);
-        if (asked is not { To: { } to, Units: { } units } || units == 0)
-            throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
-        return await StepAsync(payment => payment.Next(to, units),
-            "the coins and the claimable part of the escrow do not cover the amount and its fees");
+        var goal = await GoalAsync(http, MarketRoutes.Transfer);
+        if (goal.Kind != GoalKind.Pay)
+            throw AdminException.BadRequest($"only {MarketRoutes.Pay.Path} takes 'all'");
+        return await StepAsync(funds => (funds with { CanPay = false }).Next(goal.To, goal.Units),
+            "the coins that no order is spending and the claimable part of the escrow do not cover the amount and "
+                + "its fees");
     }
 
-    async Task<MarketStepView> StepAsync(Func<EscrowPayment, PricedRequest?> plan, string shortage)
+    /// <summary>A step is an order too, so that it reserves its coins.</summary>
+    async Task<MarketStepView> StepAsync(Func<Funds, PricedRequest?> plan, string shortage)
     {
         var wallet = await find();
-        var (position, payment) = await ReadAsync(wallet);
-        var step = plan(payment) ?? throw new AdminException(409, AdminErrors.Conflict, shortage,
-            "see `quil token balance --market`; a bond, reserved rent and an account's budget stay in the escrow");
-        var failure = await wallet.Client.SubmitAsync(step.Body, position.Head, wallet.Key, request => wallet.Sign(
-            step.ToRequest(request.Filter, request.Nonce, request.Expires, request.PublicKey), position.Escrow));
-        if (failure is not null)
+        (CoinStatement? Coins, PricedRequest? Step) seen = default;
+        var placed = await Payer.PlaceAsync(wallet, (coins, free) =>
         {
-            throw new AdminException(503, AdminErrors.Unavailable, failure,
-                "the request may still take effect; watch `quil token balance --market` before you repeat it");
-        }
-        var (kind, coin) = Describe(step.Body);
+            seen = (coins, plan(free));
+            return seen.Step is { } step ? OrderGoal.Submit(step) : shortage;
+        });
+        if (seen is (not null, null))
+            throw new AdminException(409, AdminErrors.Conflict, shortage, Kept);
+        var order = Accepted(placed);
+        var (kind, coin) = Describe(seen.Step!.Body);
         return new MarketStepView(
-            kind, coin, position.Head.Frame + MarketHead.RequestFrames, ViewOf(position, payment));
+            kind, coin, seen.Coins!.Head.Frame + MarketHead.RequestFrames, ViewOf(seen.Coins, wallet), order.Id);
     }
+
+    static TrackedOrder Accepted(MarketResult<TrackedOrder> placed)
+        => Require(placed) is var order && order.Status == OrderStatus.Failed
+            ? throw new AdminException(409, AdminErrors.Conflict, order.Reason, Kept) : order;
 
     static (string Kind, Bytes32? Coin) Describe(IRequestBody body) => body switch
     {
@@ -73,22 +113,24 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find) : ICommandPalet
         _ => ("withdrawal", null),
     };
 
-    static async Task<(MarketPosition, EscrowPayment)> ReadAsync(MarketWallet wallet)
+    async Task<(MarketWallet Wallet, CoinStatement Coins)> ReadAsync(HttpContext http)
     {
-        var position = Require(await wallet.Client.HolderAsync(wallet.Key, []));
-        return (position, new EscrowPayment(position, wallet.Client.Genesis.Profile, wallet.KeepUnits));
+        var wallet = await find();
+        var address = http.Address(TokenRoutes.Address, wallet.Client.Genesis.Chain) ?? wallet.Address;
+        return (wallet, Require(await wallet.Client.CoinsAsync(address)));
     }
 
-    static MarketBalanceView ViewOf(MarketPosition position, EscrowPayment payment)
-    {
-        var escrow = position.Escrow;
-        return new MarketBalanceView(escrow.Owner, position.Head.Frame,
-            [.. position.Coins.Select(static coin => coin.Id)], payment.CoinUnits, escrow.Balance,
-            payment.ClaimableUnits, escrow.Bond, escrow.Funded, escrow.Withdrawn, escrow.RentPaid, escrow.RentEarned,
-            escrow.Vouchers.Paid, escrow.Vouchers.Earned, escrow.FeesPaid)
-        { ChainAddress = CoinAddress.Format(escrow.Owner, position.Head.Chain) };
-    }
+    static OrderView ViewOf(TrackedOrder order) => PaymentViews.Of(OrderState.Of(order));
 
-    static AdminException Unavailable(string failure)
-        => new(503, AdminErrors.Unavailable, failure, "check that the market's nodes run and can be reached");
+    static MarketBalanceView ViewOf(CoinStatement coins, MarketWallet wallet)
+    {
+        var escrow = coins.Escrow;
+        return new MarketBalanceView(escrow.Owner, coins.Head.Frame, [.. coins.Coins.Select(static coin => coin.Id)],
+            coins.Units, escrow.Balance, wallet.FundsOf(coins).Claimable, escrow.Bond, escrow.Funded, escrow.Withdrawn,
+            escrow.RentPaid, escrow.RentEarned, escrow.Vouchers.Paid, escrow.Vouchers.Earned, escrow.FeesPaid)
+        {
+            ChainAddress = CoinAddress.Format(escrow.Owner, coins.Head.Chain),
+            Warning = coins.Warning,
+        };
+    }
 }

@@ -1,9 +1,9 @@
-using System.Globalization;
 using Akka.Actor;
 using QuilActors.Actors.Ledger;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
@@ -11,7 +11,6 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes for balances, coins and the orders of this node's wallet.</summary>
 sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 {
-    const int CoinsShownMax = 1_000;
     const int LightAttempts = 5;
 
     static readonly TimeSpan LightPause = TimeSpan.FromMilliseconds(200);
@@ -23,7 +22,9 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         TokenRoutes.GetBalance.Handle(BalanceAsync),
         TokenRoutes.ListCoins.Handle(CoinsAsync),
         TokenRoutes.ListOrders.Handle(_ => OrdersAsync()),
-        TokenRoutes.GetOrder.Handle(OrderAsync),
+        TokenRoutes.GetOrder.Handle(http => AnswerAsync(new GetOrder(PaymentViews.OrderIdOf(http)))),
+        TokenRoutes.GetHistory.Handle(_ => HistoryAsync()),
+        TokenRoutes.GetQuote.Handle(QuoteAsync),
         TokenRoutes.GetProof.Handle(LightAsync),
         TokenRoutes.Transfer.Handle(TransferAsync),
         TokenRoutes.Split.Handle(SplitAsync),
@@ -65,9 +66,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     async Task<ItemList<CoinView>> CoinsAsync(HttpContext http)
     {
         var (_, list) = await ListAsync(http);
-        return new ItemList<CoinView>([.. list.Items
-            .OrderByDescending(static coin => coin.Amount).Take(CoinsShownMax)
-            .Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]);
+        return PaymentViews.CoinsOf(list.Items.OrderByDescending(static coin => coin.Amount));
     }
 
     /// <summary>Returns a balance proof for light clients. It retries, because the newest certificate can briefly be
@@ -95,20 +94,28 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         throw Starting();
     }
 
-    async Task<OrderView> OrderAsync(HttpContext http)
-    {
-        if (!long.TryParse(http.PathValue(TokenRoutes.Id), NumberStyles.None, CultureInfo.InvariantCulture,
-            out var id))
-            throw AdminException.BadRequest("an order id must be a non-negative integer");
-        return await AnswerAsync(new GetOrder(id));
-    }
-
     async Task<OrderView> TransferAsync(HttpContext http)
     {
-        var asked = await ReadAsync(http, TokenRoutes.Transfer);
-        if (asked.To is not { } to || asked.Units is not { } units || units == 0)
-            throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
-        return await AnswerAsync(new PayOrder(to, units));
+        var goal = PaymentViews.GoalOf(await ReadAsync(http, TokenRoutes.Transfer));
+        return await AnswerAsync(
+            goal.Kind == GoalKind.Pay ? new PayOrder(goal.To, goal.Units) : new PayAllOrder(goal.To));
+    }
+
+    async Task<QuoteView> QuoteAsync(HttpContext http)
+    {
+        var goal = PaymentViews.QuotedGoalOf(http);
+        var (book, funds) = await WalletAsync();
+        return PaymentViews.Quote(book, funds, goal);
+    }
+
+    async Task<HistoryList> HistoryAsync() => HistoryList.Of((await WalletAsync()).Book.History, context.Views.Chain,
+        context.Feed.Status is { } status && WhyStale(status) is { } why ? $"{why}, so it may be out of date" : null);
+
+    async Task<WalletRead> WalletAsync()
+    {
+        var answer = await AskAsync<object>(context.Actors.Wallet, new GetWallet());
+        return answer as WalletRead ?? throw new AdminException(
+            503, AdminErrors.Unavailable, ((WalletUnread)answer).Reason, "see `quil status`");
     }
 
     async Task<OrderView> SplitAsync(HttpContext http)
@@ -136,19 +143,11 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     async Task<ItemList<OrderView>> OrdersAsync()
     {
         var orders = await AskAsync<OrderState[]>(context.Actors.Wallet, new ListOrders());
-        return new ItemList<OrderView>([.. orders.Select(ViewOf)]);
+        return new ItemList<OrderView>([.. orders.Select(PaymentViews.Of)]);
     }
 
     async Task<OrderView> AnswerAsync(object question)
-        => ViewOf(await AskAsync<OrderState>(context.Actors.Wallet, question));
-
-    static OrderView ViewOf(OrderState order)
-        => new(order.Id, $"{order.Phase}", order.Reason, order.Frame, order.Fee > 0 ? order.Fee : null)
-        {
-            IsFinal = order.IsFinal,
-            Reverts = order.Reverts,
-            Description = order.Description,
-        };
+        => PaymentViews.Of(await AskAsync<OrderState>(context.Actors.Wallet, question));
 
     Bytes32? AddressIn(HttpContext http) => http.Address(TokenRoutes.Address, context.Views.Chain);
 

@@ -66,7 +66,7 @@ sealed record OpenMarketRequest([property: JsonRequired] UInt128 BondUnits);
 sealed record MarketFileView(string Text);
 
 /// <summary>The money of an account or holder on a market, at a final frame.</summary>
-/// <param name="Coins">The ids of its 16 largest coins.</param>
+/// <param name="Coins">The ids of its coins, largest first.</param>
 /// <param name="CoinUnits">Their sum.</param>
 /// <param name="EscrowUnits">The escrow balance, without the bond.</param>
 /// <param name="ClaimableUnits">The part of it that can be withdrawn.</param>
@@ -78,16 +78,23 @@ sealed record MarketBalanceView(
     /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
     public string? ChainAddress { get; init; }
 
+    /// <summary>Why not all coins are counted.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>In the output of a transfer or claim, its final order.</summary>
+    public OrderView? Order { get; init; }
+
     internal string ShownAddress => ChainAddress ?? Ledger.CoinAddress.Format(Address);
 }
 
-/// <summary>A submitted step of a payment. It is final once its coin is spent, or the withdrawn total has changed.
-/// </summary>
+/// <summary>A submitted step of a payment. Only its order tells whether it took effect, since another request may spend
+/// its coin.</summary>
 /// <param name="Kind">One of: withdrawal, merge, split, transfer.</param>
 /// <param name="Coin">A coin that it spends; null for a withdrawal.</param>
 /// <param name="Expires">The last frame that can include it.</param>
 /// <param name="Before">The balance from which it was planned.</param>
-sealed record MarketStepView(string Kind, Bytes32? Coin, ulong Expires, MarketBalanceView Before);
+/// <param name="Order">Its id for <c>GET /api/v1/market/token/orders/{id}</c>.</param>
+sealed record MarketStepView(string Kind, Bytes32? Coin, ulong Expires, MarketBalanceView Before, long Order);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

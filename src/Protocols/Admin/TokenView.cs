@@ -67,7 +67,11 @@ public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 /// <summary>Body of <c>POST /api/v1/token/transfer</c>.</summary>
 /// <param name="To">The payee's address: with this chain's id, with a checksum only, or in hex.</param>
 /// <param name="Units">The amount in units.</param>
-public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units);
+public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units)
+{
+    /// <summary>In place of an amount: the whole balance, less the fees.</summary>
+    public bool? All { get; init; }
+}
 
 /// <summary>Body of <c>POST /api/v1/token/split</c>.</summary>
 public sealed record SplitRequest(Bytes32? Coin, IReadOnlyList<UInt128>? Units);

@@ -13,9 +13,6 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="frame">Its number.</param>
 sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 {
-    /// <summary>The output index of a fee's change, distinct from the request's own outputs.</summary>
-    const uint ChangeSeq = uint.MaxValue;
-
     readonly HashSet<Bytes32> _locked = [];
 
     /// <summary>The coins made, or spent (null), which are not in the trie yet.</summary>
@@ -49,6 +46,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         RequestKind.MintClaim => request.BodyAs<Claim>(),
         RequestKind.Merge when request.BodyAs<Merge>() is { Coins.Count: > 1 } merge
             && merge.Coins.Distinct().Count() == merge.Coins.Count => merge,
+        RequestKind.Pay when request.BodyAs<Pay>() is { IsWellFormed: true } pay => pay,
         _ => null,
     };
 
@@ -56,9 +54,14 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
     public static int NewCoinsOf(Request request) => (request.Fee == 0 ? 0 : 1) + (RequestKind)request.Kind switch
     {
         RequestKind.Split => request.BodyAs<Split>()?.Amounts.Count ?? 0,
+        RequestKind.Pay => request.BodyAs<Pay>()?.Outputs.Count ?? 0,
         RequestKind.Transfer or RequestKind.Merge or RequestKind.MintClaim or RequestKind.WithdrawEscrow => 1,
         _ => 0,
     };
+
+    /// <summary>Whether the request is of a kind that a chain at this level does not know yet.</summary>
+    public static bool IsEarly(Request request, int level)
+        => request.Kind == (byte)RequestKind.Pay && level < ChainLevel.Integrity;
 
     /// <param name="request">Its signature was checked.</param>
     /// <param name="hash">Its request hash, from which the ids of new coins are derived.</param>
@@ -71,7 +74,9 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return Read(request) switch
         {
             Transfer transfer => ExecuteTransfer(transfer with { Coin = Left(transfer.Coin) }, hash, owner),
-            Split split => ExecuteSplit(split with { Coin = Left(split.Coin) }, hash, owner),
+            Split split => ExecutePay(
+                new([Left(split.Coin)], [.. split.Amounts.Select(one => new PayOutput(owner, one))]), hash, owner),
+            Pay pay => ExecutePay(pay with { Inputs = [.. pay.Inputs.Select(Left)] }, hash, owner),
             Merge merge => ExecuteMerge(new Merge([.. merge.Coins.Select(Left)]), hash, owner),
             Claim claim => Mint(claim.Proof.Source, owner),
             _ => RequestResult.BadBody,
@@ -98,7 +103,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         var coin = Find(request.FeeCoin)!;
         Spend([coin]);
         if (coin.Amount > request.Fee)
-            change = Make(hash, ChangeSeq, coin.Amount - request.Fee, coin.Owner);
+            change = Make(hash, Coin.ChangeSeq, coin.Amount - request.Fee, coin.Owner);
         return true;
     }
 
@@ -116,38 +121,46 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return result;
     }
 
-    RequestResult ExecuteSplit(Split split, Bytes32 hash, Bytes32 owner)
+    RequestResult ExecutePay(Pay pay, Bytes32 hash, Bytes32 owner)
     {
-        var result = FindSpendable(split.Coin, owner, out var coin);
+        var result = FindSpendable(pay.Inputs, owner, out var inputs, out var left);
         if (result != RequestResult.Applied)
             return result;
-        var left = coin!.Amount;
-        foreach (var amount in split.Amounts)
+        foreach (var output in pay.Outputs)
         {
-            if (amount > left)
+            if (output.Amount > left)
                 return RequestResult.BadSum;
-            left -= amount;
+            left -= output.Amount;
         }
         if (left > 0)
             return RequestResult.BadSum;
-        Spend([coin]);
-        for (var i = 0; i < split.Amounts.Count; i++)
-            Make(hash, (uint)i, split.Amounts[i], owner);
+        Spend(inputs);
+        for (var i = 0; i < pay.Outputs.Count; i++)
+            Make(hash, (uint)i, pay.Outputs[i].Amount, pay.Outputs[i].Owner);
         return result;
     }
 
     RequestResult ExecuteMerge(Merge merge, Bytes32 hash, Bytes32 owner)
     {
-        var parts = new List<Coin>();
-        foreach (var id in merge.Coins)
+        var result = FindSpendable(merge.Coins, owner, out var parts, out var units);
+        if (result != RequestResult.Applied)
+            return result;
+        Spend(parts);
+        Make(hash, 0, units, owner);
+        return result;
+    }
+
+    RequestResult FindSpendable(IReadOnlyList<Bytes32> ids, Bytes32 owner, out List<Coin> coins, out UInt128 units)
+    {
+        (coins, units) = ([], 0);
+        foreach (var id in ids)
         {
             var result = FindSpendable(id, owner, out var coin);
             if (result != RequestResult.Applied)
                 return result;
-            parts.Add(coin!);
+            coins.Add(coin!);
+            units = checked(units + coin!.Amount);
         }
-        Spend(parts);
-        Make(hash, 0, parts.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount)), owner);
         return RequestResult.Applied;
     }
 

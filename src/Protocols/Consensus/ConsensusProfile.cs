@@ -153,7 +153,10 @@ public sealed record ConsensusProfile
     /// <summary>The profiles that a genesis file may name.</summary>
     public static IReadOnlyList<ConsensusProfile> All { get; } = [Devnet, Mainnet];
 
-    public Fees FeesAt(ChainState state) => ChargesFees ? new Fees(EmissionDifficulty, state.WorldStateBytes) : default;
+    public Fees FeesAt(ChainState state) => ChargesFees ? FeesAt(state.WorldStateBytes, state.Level) : default;
+
+    internal Fees FeesAt(ulong worldStateBytes, int level) => ChargesFees
+        ? new Fees(EmissionDifficulty, worldStateBytes) { CountsCoins = level >= ChainLevel.Integrity } : default;
 
     internal ConsensusProfile WithVdf(Vdf.VdfProfile vdf, uint pulseSquarings, uint frameSquarings) => this with
     {

@@ -30,7 +30,7 @@ public enum RequestResult
     /// <summary>All earnings up to that checkpoint have already been claimed.</summary>
     NothingDue,
 
-    /// <summary>The amounts of a split do not add up to the coin.</summary>
+    /// <summary>The new coins of a split or payment do not add up to the spent ones.</summary>
     BadSum,
 
     /// <summary>The fee is below the minimum, or its coin is missing, not the signer's or too small.</summary>

@@ -34,6 +34,7 @@ public enum RequestKind : byte
     RaiseLevel = 25,
     Redeem = 26,
     ReleaseAllowance = 27,
+    Pay = 28,
     Ticket = 29,
 }
 

@@ -16,6 +16,9 @@ public sealed record Coin(Bytes32 Id, UInt128 Amount, Bytes32 Owner, ulong Origi
     /// <summary>The most coins that one request can create or spend.</summary>
     public const int AtOnceMax = 100;
 
+    /// <summary>The output index of a fee's change, distinct from the request's own outputs.</summary>
+    internal const uint ChangeSeq = uint.MaxValue;
+
     /// <summary>Makes a coin with its id, H_qa/coin(originRef || u32be originSeq || u128be amount || owner).</summary>
     public static Coin Of(Bytes32 originRef, uint originSeq, UInt128 amount, Bytes32 owner, ulong originFrame)
         => new(ChainHashes.Coin.Of(output =>

@@ -66,3 +66,31 @@ public sealed record Merge(IReadOnlyList<Bytes32> Coins) : ICoinRequest, ICanoni
     public static Merge Read(ref CanonicalReader reader)
         => new(Canonical.ReadHashes(ref reader, Ledger.Coin.AtOnceMax));
 }
+
+/// <summary>A coin that a <see cref="Pay"/> creates.</summary>
+readonly record struct PayOutput(Bytes32 Owner, UInt128 Amount);
+
+/// <summary>Spends coins of the signer, and creates coins of the same total value for any owners.</summary>
+sealed record Pay(IReadOnlyList<Bytes32> Inputs, IReadOnlyList<PayOutput> Outputs) : ICoinRequest, ICanonical<Pay>
+{
+    public RequestKind Kind => RequestKind.Pay;
+
+    public bool IsWellFormed => Inputs.Count > 0 && Inputs.Distinct().Count() == Inputs.Count
+        && Outputs.Count > 0 && Outputs.All(static output => output.Amount > 0);
+
+    public byte[] ToArray() => Canonical.ToArray(this);
+
+    public void Write(CanonicalWriter writer)
+    {
+        Canonical.WriteHashes(writer, Inputs);
+        writer.Count(Outputs.Count);
+        foreach (var (owner, amount) in Outputs)
+        {
+            writer.B32(owner);
+            writer.U128(amount);
+        }
+    }
+
+    public static Pay Read(ref CanonicalReader reader) => new(Canonical.ReadHashes(ref reader, Coin.AtOnceMax),
+        reader.List(Coin.AtOnceMax, Bytes32.Length + 16, static (ref r) => new PayOutput(r.B32(), r.U128())));
+}

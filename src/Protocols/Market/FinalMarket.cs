@@ -23,6 +23,9 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
 
     public SeatTrail SeatTrail { get; init; } = SeatTrail.None;
 
+    /// <summary>This frame and the ancestors that are in memory, newest first.</summary>
+    public IReadOnlyList<FrameNode> Branch { get; init; } = [];
+
     /// <summary>At the node's head when this frame became final. It has no proof.</summary>
     public LevelStanding Level { get; init; } = LevelStanding.Unknown;
 
@@ -61,13 +64,17 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
         if (state.Validators.IsOpen && query.Validators is null)
             return MarketWire.Encode(MarketReply.Opened, "the market has opened consensus; upgrade this program");
         var market = state.Market;
-        var balance = new LightBalance(certificate, header, state.Coins.Root, state.RestRoot,
-            [.. CoinsOf(query.CoinOwner).Take(MarketQuery.CoinsMax)
-                .Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
+        var owned = CoinsOf(query.CoinOwner);
+        var balance = new LightBalance(certificate, header, state.Coins.Root, state.RestRoot, Prove(
+            query.Coins is { After: var (amount, id) } ? owned.After(amount, id).Take(CoinQuery.PageCoins)
+                : owned.Take(MarketQuery.CoinsMax)));
         return MarketWire.Encode(new MarketAnswer(balance, trail, state.LevelRoot, market.Summary,
             Prove(market.Escrows, query.Escrows), Prove(market.Offers, query.Offers),
             Prove(market.Deals, query.Deals))
         {
+            Coins = query.Coins is not { } asked ? null
+                : asked.Spent.IsZero ? new(state.Level, Prove(asked.Ids.Select(state.Coins.Find).OfType<Coin>()), null)
+                : new(state.Level, [], CoinTrace.Of(Branch, asked)),
             Seats = query.Validators is null || state.Validators.IsEmpty ? null : Proof,
             Validators = Prove(state.Validators.Registry, query.Validators ?? []),
         });
@@ -77,11 +84,15 @@ sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, Ch
     /// requests do not, so their signer must at least own a coin.</summary>
     public bool Admits(Request request) => IMarketRequest.IsKind(request.Kind)
         || ((RequestKind)request.Kind is RequestKind.Transfer or RequestKind.Split or RequestKind.Merge
+                or RequestKind.Pay
             && state.Market.PrincipalOf(request.PublicKey) is { } key
             && CoinsOf(ChainHashes.AddressOf(key)).Count > 0);
 
     CoinSet CoinsOf(Bytes32 owner)
         => owner.IsZero ? CoinSet.None : (_coins ??= Owners.At(state.Coins)).Of(owner);
+
+    List<ProvedCoin> Prove(IEnumerable<Coin> coins)
+        => [.. coins.Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))];
 
     static List<ProvedRange<T>> Prove<T>(MerkleMap<T> map, IReadOnlyList<MapKeys> ranges)
         where T : class, ICanonical<T>

@@ -37,6 +37,9 @@ sealed record MarketAnswer(
 
     public IReadOnlyList<ProvedRange<Validator>> Validators { get; init; } = [];
 
+    /// <summary>Set if the query had a <see cref="CoinQuery"/>, and the node knows those.</summary>
+    public CoinProofs? Coins { get; init; }
+
     /// <summary>Null until consensus is open.</summary>
     public SeatLink? Link => Seats is { Committee.Seats.IsEmpty: false }
         ? new SeatLink(Balance.Certificate, Balance.Header, Seats) : null;
@@ -59,6 +62,19 @@ sealed record MarketAnswer(
         Certificates = [.. Escrows.SelectMany(static range => range.Records).Select(static one => one.Certificate)
             .OfType<KeyCertificate>()],
     };
+
+    /// <summary>For the first page of an owner's coins.</summary>
+    public CoinStatement ToStatement(Bytes32 owner)
+    {
+        var position = ToPosition(owner);
+        return new(position.Head, position.Escrow, position.Coins)
+        {
+            IsPartial = position.Coins.Count >= (Coins is null ? MarketQuery.CoinsMax : CoinQuery.PageCoins),
+            Level = Coins?.Level ?? 0,
+            Pulse = Balance.Header.MasterNumber,
+            Found = [.. (Coins?.Found ?? []).Select(static proved => proved.Coin)],
+        };
+    }
 
     public void Write(CanonicalWriter writer)
     {

@@ -75,6 +75,7 @@ sealed record MarketChecker(SignatureScheme Signatures, Func<FrameHeader, bool> 
             return fault;
         if (ChainState.RootOf(answer.LevelRoot, summary.Root) != answer.Balance.ShardsRoot
             || !ProvesValidators(query, answer)
+            || (query.Coins is { } coins && answer.Coins?.Proves(coins, answer.Balance) != true)
             || !Proves(summary.EscrowsRoot, query.Escrows, answer.Escrows, static one => (one.Owner, one.ValueHash()))
             || !Proves(summary.OffersRoot, query.Offers, answer.Offers, static one => (one.Key, one.ValueHash()))
             || !Proves(summary.DealsRoot, query.Deals, answer.Deals, static one => (one.Key, one.ValueHash())))

@@ -24,6 +24,12 @@ sealed record MarketQuery(
     /// consensus refuse such a query.</summary>
     public IReadOnlyList<MapKeys>? Validators { get; init; }
 
+    /// <summary>If set, the answer has a page of the owner's coins, and not just the largest.</summary>
+    public CoinQuery? Coins { get; init; }
+
+    public static MarketQuery OfCoins(Bytes32 owner, CoinQuery coins)
+        => new([MapKeys.Only(owner)], [], [], owner) { Coins = coins };
+
     public static MarketQuery OfValidators(IEnumerable<Bytes32> owners)
         => new([], [], []) { Validators = [.. owners.Distinct().Select(MapKeys.Only)] };
 

@@ -11,6 +11,7 @@ enum MarketCall : byte
     Genesis = 3,
     Trail = 4,
     Level = 5,
+    Coins = 6,
 }
 
 /// <summary>The first byte of a response. Any but <see cref="Ok"/> is followed by a reason.</summary>
@@ -37,13 +38,17 @@ static class MarketWire
 
     const int ReasonBytesMax = 200;
 
-    public static byte[] Encode(MarketQuery query) => [(byte)MarketCall.Query, .. Canonical.ToArray(query)];
+    public static byte[] Encode(MarketQuery query) => query.Coins is null
+        ? [(byte)MarketCall.Query, .. Canonical.ToArray(query)]
+        : [(byte)MarketCall.Coins, .. Canonical.ToArray(new CoinCall(query))];
 
     public static byte[] Encode(TrailQuery query) => [(byte)MarketCall.Trail, .. Canonical.ToArray(query)];
 
     public static byte[] Encode(Request request) => [(byte)MarketCall.Submit, .. Canonical.ToArray(request)];
 
-    public static byte[] Encode(MarketAnswer answer) => [(byte)MarketReply.Ok, .. Canonical.ToArray(answer)];
+    public static byte[] Encode(MarketAnswer answer)
+        => [(byte)MarketReply.Ok,
+            .. answer.Coins is null ? Canonical.ToArray(answer) : Canonical.ToArray(new CoinReply(answer))];
 
     public static byte[] Encode(MarketReply reply, string reason) => [(byte)reply, .. Encoding.ASCII.GetBytes(reason)];
 
@@ -52,6 +57,7 @@ static class MarketWire
     public static object? ReadCall(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [(byte)MarketCall.Query, .. var body] when Canonical.TryRead<MarketQuery>(body, out var query) => query,
+        [(byte)MarketCall.Coins, .. var body] when Canonical.TryRead<CoinCall>(body, out var call) => call.Query,
         [(byte)MarketCall.Submit, .. var body] when Canonical.TryRead<Request>(body, out var request) => request,
         [(byte)MarketCall.Trail, .. var body] when Canonical.TryRead<TrailQuery>(body, out var trail) => trail,
         [(byte)MarketCall.Genesis] => MarketCall.Genesis,

@@ -34,8 +34,36 @@ static class MarketRoutes
     { Commands = "quil market upgrade" };
 
     public static readonly AdminRoute<MarketBalanceView> GetBalance = new(
-        "GET market/token", "Get the balance on the joined market", MarketJson.Default)
-    { Commands = "quil token balance", Right = AdminRight.Read };
+        "GET market/token", "Get a balance on the joined market", MarketJson.Default)
+    { Commands = "quil token balance", Parameters = [TokenRoutes.Address], Right = AdminRight.Read };
+
+    public static readonly AdminRoute<ItemList<CoinView>> ListCoins = new(
+        "GET market/token/coins", "List an owner's 1,000 largest coins on the market", AdminJson.Default)
+    { Commands = "quil token coins", Parameters = [TokenRoutes.Address], Right = AdminRight.Read };
+
+    public static readonly AdminRoute<ItemList<OrderView>> ListOrders = new(
+        "GET market/token/orders", "List the orders on the market", AdminJson.Default)
+    { Commands = "quil token orders", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<OrderView> GetOrder = new(
+        "GET market/token/orders/{id}", "Get the state of an order on the market", AdminJson.Default)
+    { Commands = "quil token wait", Parameters = [TokenRoutes.Id], Right = AdminRight.Read };
+
+    public static readonly AdminRoute<HistoryList> GetHistory = new(
+        "GET market/token/history", "List what was received and spent on the market", PaymentJson.Default)
+    { Commands = "quil token history", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<QuoteView> GetQuote = new(
+        "GET market/token/quote", "Get the fee of a payment on the market", PaymentJson.Default)
+    { Commands = "quil token transfer", Parameters = [TokenRoutes.Units], Right = AdminRight.Read };
+
+    public static readonly AdminRoute<TransferRequest, OrderView> Pay = new(
+        "POST market/token/pay", "Place an order that pays an address on the market", AdminJson.Default)
+    { Commands = "quil token transfer", RequiredFields = ["to"], RequestBytesMax = 1 << 10 };
+
+    public static readonly AdminRoute<OrderView> Withdraw = new(
+        "POST market/token/withdraw", "Place an order that withdraws the claimable escrow balance", AdminJson.Default)
+    { Commands = "quil token claim" };
 
     public static readonly AdminRoute<MarketStepView> Claim = new(
         "POST market/token/claim", "Withdraw the claimable escrow balance", MarketJson.Default)

@@ -8,6 +8,8 @@ static class TokenRoutes
     public static readonly RouteParameter Address = new(
         "address", "The owner's address, in any of its forms. Default: this node.");
 
+    public static readonly RouteParameter Units = new("units", "The amount in units. Default: the whole balance.");
+
     public static readonly NumberParameter Id = new("id", "The order id.");
 
     public static readonly AdminRoute<BalanceView> GetBalance = new("GET token", "Get a balance", AdminJson.Default)
@@ -29,6 +31,14 @@ static class TokenRoutes
         "GET token/orders/{id}", "Get an order's state", AdminJson.Default)
     { Commands = "quil token wait", Parameters = [Id], Right = AdminRight.Read };
 
+    public static readonly AdminRoute<HistoryList> GetHistory = new(
+        "GET token/history", "List what the wallet has received and spent", PaymentJson.Default)
+    { Commands = "quil token history", Right = AdminRight.Read };
+
+    public static readonly AdminRoute<QuoteView> GetQuote = new(
+        "GET token/quote", "Get the fee of a payment", PaymentJson.Default)
+    { Commands = "quil token transfer", Parameters = [Units], Right = AdminRight.Read };
+
     public static readonly AdminRoute<OrderView> Claim = new(
         "POST token/claim", "Turn confirmed earnings into a coin", AdminJson.Default)
     { Commands = "quil token claim", Right = AdminRight.NodeOperator };
@@ -37,7 +47,7 @@ static class TokenRoutes
         "POST token/transfer", "Pay an address", AdminJson.Default)
     {
         Commands = "quil token transfer",
-        RequiredFields = ["to", "units"],
+        RequiredFields = ["to"],
         RequestBytesMax = 16 << 10,
         Right = AdminRight.NodeOperator,
     };

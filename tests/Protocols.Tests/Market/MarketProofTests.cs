@@ -123,8 +123,8 @@ public sealed class MarketProofTests
         RequestResult Execute(Request one)
             => IMarketRequest.IsKind(one.Kind) ? rules.Execute(one) : coins.Execute(one, one.RequestHash());
 
-        PricedRequest? Next() => new EscrowPayment(new MarketPosition(
-            head, rules.Market.EscrowOf(_account.Key), null, [], [.. coins.Coins]), profile, keep).Next(payee, units);
+        PricedRequest? Next() => new CoinStatement(head, rules.Market.EscrowOf(_account.Key), [.. coins.Coins])
+            .ToFunds(profile, keep).Next(payee, units);
     }
 
     /// <summary>Finalizes the next checkpoint.</summary>

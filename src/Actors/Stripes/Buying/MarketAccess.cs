@@ -18,6 +18,10 @@ sealed record JoinedMarket(MarketFile File, IMarketClient Client, Func<AccountKe
     /// <inheritdoc cref="AccountKeys.Account"/>
     public Bytes32 Account => Keys().Account;
 
+    public MarketWallet Wallet => new(Client, Account, (request, escrow)
+        => Keys().SignerAt(escrow) is { } key ? key.Sign(request with { PublicKey = key.PublicKey }) : null,
+        BudgetUnits);
+
     /// <summary>Signs a request with the key that the market expects for it.</summary>
     /// <returns>Null if it was pooled.</returns>
     public async Task<string?> SubmitAsync(IMarketRequest request, MarketPosition position)

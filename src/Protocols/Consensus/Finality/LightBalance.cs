@@ -11,6 +11,9 @@ public sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCo
 {
     internal const int BytesMin = Bytes32.Length + 16 + Bytes32.Length + 8 + 4 + 4;
 
+    internal bool IsIn(Bytes32 ledgerRoot)
+        => Proof.RootOf(Coin.Id, ChainHashes.Coin.Of(Canonical.ToArray(Coin))) == ledgerRoot;
+
     public void Write(CanonicalWriter writer)
     {
         Coin.Write(writer);
@@ -63,9 +66,7 @@ public sealed record LightBalance(
         if (Header.StateRoot != ChainState.RootOf(LedgerRoot, ShardsRoot))
             return $"the ledger root does not match frame {Header.Number}";
         return Coins.Select(static proved => proved.Coin.Id).Distinct().Count() == Coins.Count
-            && Coins.All(proved => proved.Coin.Owner == owner
-                && proved.Proof.RootOf(proved.Coin.Id, ChainHashes.Coin.Of(Canonical.ToArray(proved.Coin)))
-                    == LedgerRoot)
+            && Coins.All(proved => proved.Coin.Owner == owner && proved.IsIn(LedgerRoot))
             ? null : "a coin is not in the ledger, is listed twice or has another owner";
     }
 

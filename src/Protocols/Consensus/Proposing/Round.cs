@@ -339,6 +339,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// could pool a forged one beforehand, and make the frames of all later leaders invalid.</summary>
     bool IsStillValid(Request request, FrameNode parent)
     {
+        // The branch may have lost the level at which the request was pooled.
+        if (CoinRules.IsEarly(request, parent.State.Level))
+            return false;
         if (request.Kind != (byte)RequestKind.MintClaim || rules.CheckRequest(request, parent) == FrameReject.None)
             return true;
         Requests.Remove(request.RequestHash());

@@ -175,7 +175,12 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     /// <summary>Why <see cref="IsPaidFor"/> is false.</summary>
     internal string ExplainUnpaid(Request request, FrameNode head)
         => IMarketRequest.IsKind(request.Kind) && MarketAdmission.Refusal(request, head, Profile) is { } result
-            ? MarketAdmission.Explain(result) : "the signer cannot pay the fee, or has nothing to claim";
+            ? MarketAdmission.Explain(result)
+            : request.Kind == (byte)RequestKind.Split && Profile.FeesAt(head.State) is { CountsCoins: true } fees
+                && request.Fee < fees.Of(request)
+                ? $"from level {ChainLevel.Integrity}, a split also pays for its new coins, and this one needs a fee of "
+                    + $"{fees.Of(request)} units; upgrade a program of version 0.6.0 or older"
+            : "the signer cannot pay the fee, or has nothing to claim";
 
     /// <summary>Whether a branch that ends in <paramref name="parent"/> has included a request.</summary>
     public static bool WasIncluded(FrameNode parent, Request request, Bytes32 hash)
@@ -198,7 +203,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         : LevelFork.IsKindOf(request)
             ? request.Fee == 0 && request.BodyAs<LevelFork>()?.IsValid(parent, genesis, _signatures) == true
         : IPcasRequest.Of(request) is not null
-            || (CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
+            || (!CoinRules.IsEarly(request, parent.State.Level)
+                && CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
 
     /// <summary>Whether the certificate finalizes its source. Many claims carry the same one, so the last valid
     /// certificate is cached.</summary>

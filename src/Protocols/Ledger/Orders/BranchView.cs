@@ -22,23 +22,42 @@ sealed record Outcome(ulong Frame, Checkpoint ExecutedIn, string Failure, bool I
     }
 }
 
-/// <summary>One consistent view of the head's branch, as a wallet needs it.</summary>
-/// <param name="ExecutedUpTo">The newest frame whose requests have been executed.</param>
+/// <summary>One consistent view of a branch, as a wallet needs it. A member sees the head's branch with the result of
+/// each request. A light client sees only the coins of a final frame.</summary>
+/// <param name="ExecutedUpTo">A frame whose requests have been executed; for a member the newest.</param>
 /// <param name="Final">The newest final frame.</param>
-/// <param name="FinalUpTo">The newest frame whose requests had been executed in that one.</param>
-/// <param name="Coins">The wallet's own.</param>
+/// <param name="FinalUpTo">A frame whose requests had been executed in that one; for a member the newest.</param>
 /// <param name="Outcomes">By request hash.</param>
 sealed record BranchView(
-    ulong ExecutedUpTo, ulong Final, ulong FinalUpTo, IReadOnlyList<Coin> Coins,
-    IReadOnlyDictionary<Bytes32, Outcome> Outcomes)
+    ulong ExecutedUpTo, ulong Final, ulong FinalUpTo, Funds Funds, IReadOnlyDictionary<Bytes32, Outcome> Outcomes)
 {
+    /// <summary>Frames within which a member's request must be included.</summary>
+    public const ulong ExpiryFrames = 64;
+
+    /// <summary>The last frame that may include a request that is signed now.</summary>
+    public ulong Expires { get; init; } = ExecutedUpTo + ExpiryFrames;
+
     /// <summary>Outcomes up to this frame may be missing.</summary>
     public ulong Oldest { get; init; }
 
-    public Fees Fees { get; init; }
+    /// <summary>Coins of any owner that are unspent in the final frame, by id. Others may be unspent too.</summary>
+    public IReadOnlyDictionary<Bytes32, Coin> Proved { get; init; } = new Dictionary<Bytes32, Coin>();
+
+    /// <summary>The funds are those of the final frame.</summary>
+    public bool IsFinal { get; init; }
 
     public FinalityCertificate? Proof { get; init; }
 
     /// <summary>Peers have newer frames.</summary>
     public bool IsBehind { get; init; }
+}
+
+/// <summary>How a light client knows which frames have been executed. No header says so, but a frame is executed once
+/// a later one names a pulse that is newer by the profile's order delay.</summary>
+/// <param name="Frame">A final frame that is not known to be executed.</param>
+/// <param name="Pulse">The pulse that it names.</param>
+readonly record struct ExecutionMark(ulong ExecutedUpTo, ulong Frame, ulong Pulse)
+{
+    public ExecutionMark After(ulong frame, ulong pulse, ulong delayPulses)
+        => Frame == 0 || (frame > Frame && pulse >= Pulse + delayPulses) ? new(Frame, frame, pulse) : this;
 }

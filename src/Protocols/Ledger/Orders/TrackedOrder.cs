@@ -10,35 +10,41 @@ enum OrderStatus : byte
     Final,
     Failed,
 
-    /// <summary>This node cannot tell whether it was carried out, and will not submit it again.</summary>
+    /// <summary>Nothing proves whether it was carried out, and it will not be submitted again.</summary>
     Unknown,
 }
 
-/// <summary>A payment, a single request, or, with neither, a claim.</summary>
-sealed record OrderGoal((Bytes32 To, UInt128 Units)? Payment = null, ICoinRequest? Request = null);
-
-/// <summary>An order from its first request until it is final or has failed.
-/// <para>A payment is never made twice. Each step spends a coin of the order's <i>lineage</i> and adds at most one to
-/// it, so on any branch the steps form one path with at most one transfer. A new lineage begins only when every earlier
-/// transfer has failed or expired in final frames.</para></summary>
-/// <param name="goal">Null once it is read from the journal, which may be an older copy that lacks later steps. Such an
-/// order is followed and reported, but nothing more is signed for it.</param>
-sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanonical<TrackedOrder>
+/// <summary>Whether a wallet knows all requests that were ever signed for an order.</summary>
+enum OrderRecord : byte
 {
-    /// <summary>Frames within which a request must be included.</summary>
-    public const ulong ExpiryFrames = 64;
+    Complete,
 
+    /// <summary>The order was read after a restart, perhaps from an older copy of the book.</summary>
+    Recovered,
+
+    /// <summary>It is recovered, and coins have been spent by requests that the book does not have.</summary>
+    Doubtful,
+}
+
+/// <summary>An order from its first request until it is final or has failed. A payment is never made twice: a request
+/// that pays is signed only when final frames show that all earlier ones of the order came to nothing.</summary>
+/// <param name="goal">Null if it was read from the first format. Such an order is followed and reported, but nothing
+/// more is signed for it.</param>
+sealed class TrackedOrder(long id, string description, OrderGoal? goal)
+{
     const int RetriesMax = 3;
     const string Reverted = "its frame was reverted";
 
-    readonly List<OrderStep> _steps = [];
-    readonly List<Bytes32> _lineage = [];
-    int _retries;
-    string? _refusal;
+    /// <summary>Each with the number of orders that share it, and this one's index among them.</summary>
+    readonly List<(OrderStep Step, int Sharers, int Index)> _steps = [];
+    int _retries, _rounds;
+    string _refusal = "";
 
     public long Id => id;
 
     public string Description => description;
+
+    public OrderGoal? Goal => goal;
 
     public OrderStatus Status { get; private set; }
 
@@ -48,104 +54,137 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
     /// <summary>The newest frame that included one of its requests; 0 for none.</summary>
     public ulong Frame { get; private set; }
 
+    /// <summary>What the payee gets. For a payment of everything it is zero until that is signed.</summary>
+    public UInt128 Units { get; private set; } = goal?.Units ?? 0;
+
+    /// <summary>Its share of the fees of its requests.</summary>
     public UInt128 Burned { get; private set; }
 
     /// <summary>How often it was included and then reverted.</summary>
     public int Reverts { get; private set; }
 
+    public Instant Placed { get; init; }
+
+    /// <summary>If set, nothing is signed for it after this time, which the command that placed it keeps moving.
+    /// </summary>
+    public Instant? SignBy { get; set; }
+
+    public OrderRecord Record { get; set; }
+
     public bool IsOpen => Status is OrderStatus.Waiting or OrderStatus.Included;
 
-    public IReadOnlyList<OrderStep> Steps => _steps;
+    public IReadOnlyList<OrderStep> Steps => [.. _steps.Select(static one => one.Step)];
 
-    IEnumerable<OrderStep> Transfers => _steps.Where(static step => step.Kind == RequestKind.Transfer);
+    /// <summary>Why the newest request came to nothing; null if it was applied or may still be, or there is none.
+    /// </summary>
+    string? Setback => _refusal.Length > 0 ? _refusal
+        : _steps is not [.., ({ IsApplied: false } last, _, _)] ? null
+        : last.Outcome?.Failure ?? (last.IsSettled ? "no frame included it in time" : null);
 
-    /// <summary>Why the newest request came to nothing; null if it was applied, or there is none.</summary>
-    string? Setback => _refusal
-        ?? (_steps is [.., { IsApplied: false } last] ? last.Outcome?.Failure ?? "no frame included it in time" : null);
-
-    /// <summary>Updates the order to what the branch has done with its requests.</summary>
-    public void Follow(BranchView view)
+    /// <summary>Updates the order to what has become of its steps.</summary>
+    public void Follow()
     {
-        for (var i = 0; i < _steps.Count; i++)
-            _steps[i] = _steps[i] with { Outcome = view.Outcomes.GetValueOrDefault(_steps[i].Hash) };
-        var done = _steps.Find(static step => step is { IsLast: true, IsApplied: true });
-        Frame = done?.Outcome!.Frame ?? _steps.Max(static step => step.Outcome?.Frame) ?? 0;
-        Burned = _steps.Where(static step => step.Outcome is { IsFeeBurned: true })
-            .Aggregate(UInt128.Zero, static (sum, step) => sum + step.Fee);
+        var steps = Steps;
+        var done = steps.FirstOrDefault(static step => step is { IsLast: true, IsApplied: true });
+        Frame = done?.Outcome!.Frame ?? steps.Max(static step => step.Outcome?.Frame) ?? 0;
+        Burned = _steps.Where(static one => one.Step.Outcome is { IsFeeBurned: true }).Aggregate(UInt128.Zero,
+            static (sum, one) => sum + ((one.Step.Fee + (uint)one.Index) / (uint)one.Sharers));
         if (done is not null)
-            Become(done.IsSettled(view) ? OrderStatus.Final : OrderStatus.Included, "");
+            Become(done.IsSettled ? OrderStatus.Final : OrderStatus.Included, "");
         else if (Status == OrderStatus.Included)
         {
             (Reverts, _retries) = (Reverts + 1, 0);
-            Become(OrderStatus.Waiting, Reverted);
+            Become(OrderStatus.Waiting, $"{Reverted}; it has been submitted again");
         }
     }
 
-    /// <summary>For a waiting order without a pending request.</summary>
-    /// <returns>What to sign next; null when the order has ended or must wait.</returns>
-    public PricedRequest? Plan(BranchView view)
+    /// <summary>Whether a waiting order needs a request now. If it must not get one any more, this ends it.</summary>
+    public bool IsDue(BranchView view, Instant now)
     {
-        var coin = view.Coins.FirstOrDefault(one => _lineage.Contains(one.Id));
-        var mayGoOn = goal is not null
-            && (Setback is null || _retries < RetriesMax && (Reverts > 0 || goal.Payment is not null));
-        if (view.IsBehind && (goal is null || mayGoOn && Setback is not null))
-            return null;
-        if (mayGoOn && coin is not null && Continuation(coin, view) is { } next)
-            return next;
-        if (Transfers.Any(step => !step.IsSettled(view)))
-            Reason = $"{(Reverts > 0 ? Reverted : Setback)}; waiting for final frames, so that it cannot be paid twice";
-        else if (_steps.Exists(step => step.IsLast && step.IsUntraceable(view)))
-            Become(OrderStatus.Unknown, "this node no longer has the frames that decided it");
-        else if (goal is null && (coin is null || !Transfers.Any()))
-            Become(OrderStatus.Unknown, Cause("the node was restarted before it saw the order become final"));
-        else if (!mayGoOn)
-            Fail(goal is null ? "the node was restarted before the payment was complete; it was not made" : Setback!);
-        else
-            return Beginning(view);
-        return null;
+        var steps = Steps;
+        if (steps.FirstOrDefault(static step => step.IsInFlight) is { } open)
+        {
+            if (open.Outcome is not null || view.ExecutedUpTo >= open.Expires)
+            {
+                Reason = $"{(Reverts > 0 ? Reverted : open.Outcome?.Failure ?? "no frame included it in time")}; "
+                    + "waiting for final frames, so that it cannot be paid twice";
+            }
+            return false;
+        }
+        if (view.IsBehind && (goal is null || Setback is not null || Record != OrderRecord.Complete))
+            return false;
+        if (steps.Any(static step => step is { IsLast: true, IsUntraceable: true }))
+        {
+            Become(OrderStatus.Unknown, view.IsFinal
+                ? "the coins that would show its outcome have been spent, and no node has proved by which request; "
+                    + "it may have been carried out, so ask the payee before you repeat a payment"
+                : "this node no longer has the frames that decided it");
+        }
+        else if (goal is null)
+            EndWithoutGoal(steps, view);
+        else if (Record == OrderRecord.Doubtful
+            || (Record == OrderRecord.Recovered && steps.Any(static step => step.IsUntraceable)))
+        {
+            Become(OrderStatus.Unknown, "the node was restarted, and coins were spent by a request that it has no "
+                + "record of; if it was restored from a backup, that may have been this payment");
+        }
+        else if (Setback is { } setback && (_retries >= RetriesMax || (Reverts == 0 && !goal.IsPayment)))
+            Fail(setback);
+        else if (_rounds >= Funds.RoundsMax)
+            Fail("no coins of this amount could be gathered; nothing was paid");
+        else if (now > SignBy)
+            Fail("the command ended before the payment was made; nothing was paid");
+        return IsOpen;
     }
 
-    public void OnSigned(PricedRequest priced, Request request, BranchView view)
+    /// <summary>Takes the requests of one round.</summary>
+    /// <param name="sharers">The number of orders that they serve.</param>
+    /// <param name="index">This order's index among them.</param>
+    public void OnSigned(IReadOnlyList<OrderStep> steps, int sharers, int index)
     {
-        var hash = request.RequestHash();
-        (_retries, _refusal) = (_retries + (Setback is null ? 0 : 1), null);
-        _steps.Add(new(hash, priced.Body.Kind, view.Final, request.Expires, request.Fee,
-            goal!.Payment is null || priced.Body is Transfer));
+        (_retries, _rounds, _refusal) = (_retries + (Setback is null ? 0 : 1), _rounds + 1, "");
+        _steps.AddRange(steps.Select(step => (step, sharers, index)));
         Reason = Reverts > 0 ? $"{Reverted}; it has been submitted again" : "";
-        if (goal.Payment is null)
-            return;
-        var inputs = view.Coins.Where(coin => Spends(priced, coin)).ToList();
-        if (_lineage.Count == 0)
-            _lineage.Add(inputs[0].Id);
-        if (priced.Body is Transfer)
-            return;
-        var amount = priced.Body is Split split
-            ? split.Amounts[0]
-            : inputs.Aggregate(UInt128.Zero, static (sum, coin) => sum + coin.Amount) - request.Fee;
-        _lineage.Add(Coin.Of(hash, 0, amount, inputs[0].Owner, 0).Id);
+        if (goal!.Kind == GoalKind.PayAll && steps is [{ IsLast: true } last])
+            Units = last.Effect.Outputs[0].Amount;
     }
 
     /// <summary>A request never left this node. Those of other orders are ignored.</summary>
     public void OnRefused(Bytes32 hash, string reason)
     {
-        if (_steps.RemoveAll(step => step.Hash == hash) > 0)
+        if (_steps.RemoveAll(one => one.Step.Hash == hash) > 0)
             _refusal = reason;
     }
 
+    public void Await(string reason) => Reason = Reverts > 0 ? $"{Reverted}; {reason}" : reason;
+
     public void Fail(string reason) => Become(OrderStatus.Failed, Cause(reason));
 
-    public static TrackedOrder Read(ref CanonicalReader reader)
+    public void Abandon(string reason) => Become(OrderStatus.Unknown, Cause(reason));
+
+    /// <param name="steps">The book's, by hash.</param>
+    public static TrackedOrder Read(ref CanonicalReader reader, IReadOnlyDictionary<Bytes32, OrderStep> steps)
     {
-        var order = new TrackedOrder(reader.I64(), reader.Text(int.MaxValue), null)
+        var order = new TrackedOrder(
+            reader.I64(), reader.Text(int.MaxValue), reader.Flag() ? OrderGoal.Read(ref reader) : null)
         {
-            Status = (OrderStatus)reader.U8(),
-            Reason = reader.Text(int.MaxValue),
-            Frame = reader.U64(),
-            Burned = reader.U128(),
-            Reverts = unchecked((int)reader.U32()),
+            Placed = new(reader.I64()),
+            SignBy = reader.Flag() ? new Instant(reader.I64()) : null,
+            Record = (OrderRecord)reader.U8(),
+            Units = reader.U128(),
+            _retries = reader.U8(),
+            _rounds = reader.U8(),
+            _refusal = reader.Text(int.MaxValue),
         };
-        order._lineage.AddRange(Canonical.ReadHashes(ref reader, int.MaxValue));
-        order._steps.AddRange(reader.List(int.MaxValue, Bytes32.Length, OrderStep.Read));
+        order.ReadProgress(ref reader);
+        foreach (var (hash, sharers, index) in reader.List(
+            int.MaxValue, Bytes32.Length, static (ref r) => (r.B32(), r.U8(), r.U8())))
+        {
+            if (steps.TryGetValue(hash, out var step) && index < sharers)
+                order._steps.Add((step, sharers, index));
+            else
+                reader.Fail();
+        }
         return order;
     }
 
@@ -153,51 +192,74 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
     {
         writer.I64(id);
         writer.Text(description);
+        writer.Flag(goal is not null);
+        goal?.Write(writer);
+        writer.I64(Placed.Ticks);
+        writer.Flag(SignBy is not null);
+        if (SignBy is { } signBy)
+            writer.I64(signBy.Ticks);
+        writer.U8((byte)Record);
+        writer.U128(Units);
+        writer.U8((byte)_retries);
+        writer.U8((byte)_rounds);
+        writer.Text(_refusal);
+        WriteProgress(writer);
+        writer.Count(_steps.Count);
+        foreach (var (step, sharers, index) in _steps)
+        {
+            writer.B32(step.Hash);
+            writer.U8((byte)sharers);
+            writer.U8((byte)index);
+        }
+    }
+
+    /// <summary>The first format has the ids of coins that are all spent once the order is complete.</summary>
+    public static TrackedOrder ReadFirst(ref CanonicalReader reader)
+    {
+        var order = new TrackedOrder(reader.I64(), reader.Text(int.MaxValue), null);
+        order.ReadProgress(ref reader);
+        Coin[] lineage = [.. Canonical.ReadHashes(ref reader, int.MaxValue)
+            .Select(static coin => new Coin(coin, 0, default, 0, 0))];
+        order._steps.AddRange(
+            reader.List(int.MaxValue, Bytes32.Length, OrderStep.ReadFirst).Select(static step => (step, 1, 0)));
+        if (order._steps is [.., var last])
+            last.Step.Effect = new(lineage, []);
+        return order;
+    }
+
+    public void WriteFirst(CanonicalWriter writer)
+    {
+        writer.I64(id);
+        writer.Text(description);
+        WriteProgress(writer);
+        Canonical.WriteHashes(
+            writer, _steps is [.., var last] ? [.. last.Step.Effect.Inputs.Select(static coin => coin.Id)] : []);
+        writer.Count(_steps.Count);
+        foreach (var one in _steps)
+            one.Step.WriteFirst(writer);
+    }
+
+    void ReadProgress(ref CanonicalReader reader)
+        => (Status, Reason, Frame, Burned, Reverts) = ((OrderStatus)reader.U8(), reader.Text(int.MaxValue),
+            reader.U64(), reader.U128(), unchecked((int)reader.U32()));
+
+    void WriteProgress(CanonicalWriter writer)
+    {
         writer.U8((byte)Status);
         writer.Text(Reason);
         writer.U64(Frame);
         writer.U128(Burned);
         writer.Count(Reverts);
-        Canonical.WriteHashes(writer, _lineage);
-        writer.Count(_steps.Count);
-        foreach (var step in _steps)
-            step.Write(writer);
     }
 
-    /// <summary>The next step of a payment, if there is one that spends this coin.</summary>
-    PricedRequest? Continuation(Coin coin, BranchView view)
+    void EndWithoutGoal(IReadOnlyList<OrderStep> steps, BranchView view)
     {
-        var (to, units) = goal!.Payment!.Value;
-        var next = Payment.Next([coin], units, to, view.Fees) ?? Payment.Next(view.Coins, units, to, view.Fees);
-        return next is not null && Spends(next, coin) ? next : null;
-    }
-
-    PricedRequest? Beginning(BranchView view)
-    {
-        if (goal is { Payment: null, Request: null })
-            return Claiming(view);
-        _lineage.Clear();
-        var next = goal!.Payment is var (to, units)
-            ? Payment.Next(view.Coins, units, to, view.Fees)
-            : Payment.Priced(goal.Request!, view.Coins, view.Fees);
-        if (next is null)
-        {
-            Fail($"this node's coins do not cover the amount{(view.Fees.AreAsked ? " and the fee" : "")}; "
-                + "`quil token claim` turns final earnings into a coin");
-        }
-        return next;
-    }
-
-    PricedRequest? Claiming(BranchView view)
-    {
-        if (view.Proof is not { } proof)
-            Fail("no frame is final yet: a new network needs a few checkpoints, with more than two thirds of the "
-                + "members online; try again when `quil status` shows a final frame");
-        else if (Reverts > 0 && proof.Target.Number + ExpiryFrames / 2 < view.ExecutedUpTo)
-            Reason = $"{Reverted}; waiting for a recent final frame to claim with";
+        var coins = steps.SelectMany(static step => step.Effect.Inputs).Select(static coin => coin.Id).ToHashSet();
+        if (steps.Any(static step => step.Kind == RequestKind.Transfer)
+            && view.Funds.Coins.Any(coin => coins.Contains(coin.Id)))
+            Fail("the node was restarted before the payment was complete; it was not made");
         else
-            return new(new Claim(proof));
-        return null;
+            Abandon("the node was restarted before it saw the order become final");
     }
 
     string Cause(string reason) => Reverts > 0 ? $"{Reverted}, and {reason}" : reason;
@@ -205,17 +267,7 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
     void Become(OrderStatus status, string reason)
     {
         (Status, Reason) = (status, reason);
-        if (IsOpen)
-            return;
-        _steps.Clear();
-        _lineage.Clear();
+        if (!IsOpen)
+            _steps.Clear();
     }
-
-    static bool Spends(PricedRequest request, Coin coin) => request.Body switch
-    {
-        Transfer transfer => transfer.Coin == coin.Id,
-        Split split => split.Coin == coin.Id,
-        Merge merge => merge.Coins.Contains(coin.Id),
-        _ => false,
-    };
 }

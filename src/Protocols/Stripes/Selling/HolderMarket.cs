@@ -117,7 +117,7 @@ sealed class HolderMarket(
         if (billing.Voucher is not { } voucher || Frame < record?.Vouchers.RedeemableAt)
             return;
         var request = new Redeem(voucher);
-        if (billing.UnredeemedUnits > EscrowPayment.HighestFees(Profile).Of(request)
+        if (billing.UnredeemedUnits > Profile.FeesAt(0, ChainLevel.Highest).Of(request)
             && TryBegin(request.Kind, request.Subject, Math.Min(ResendFrames, Terms.PeriodFrames / 2)))
             send(request);
     }

@@ -113,13 +113,13 @@ sealed class SimMarket
         var (client, recipient) = (NewClient(), _network.IdentityOf(Node).Address);
         return RepeatAsync(async () =>
         {
-            if (await client.AccountAsync(account.PublicKey) is not { Value: { } position })
+            if (await client.CoinsAsync(ChainHashes.AddressOf(account.PublicKey)) is not { Value: { } coins })
                 return false;
-            var payment = new EscrowPayment(position, File.Genesis.Profile, keepUnits: 0);
-            if (payment.CoinUnits == 0 && payment.ClaimableUnits < RentPerMiB)
+            var funds = coins.ToFunds(File.Genesis.Profile, keepUnits: 0);
+            if (funds.CoinUnits == 0 && funds.Claimable < RentPerMiB)
                 return true;
-            var step = (payment.CoinUnits > 0 ? payment.Next(recipient, payment.CoinUnits) : payment.Claim())!;
-            await client.SubmitAsync(step.Body, position.Head, account.PublicKey, request
+            var step = (funds.CoinUnits > 0 ? funds.Next(recipient, funds.CoinUnits) : funds.Claim())!;
+            await client.SubmitAsync(step.Body, coins.Head, account.PublicKey, request
                 => account.Sign(step.ToRequest(request.Filter, request.Nonce, request.Expires, request.PublicKey)));
             return false;
         }, pauseSeconds: 10);

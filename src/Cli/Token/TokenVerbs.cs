@@ -1,0 +1,267 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Cli.Token;
+
+/// <summary>One run of a <c>quil token</c> verb, for a member's own coins or for the money of an account or holder on a
+/// market.</summary>
+sealed class TokenVerbs(
+    CliContext context, ParseResult parsed, AdminClient admin, bool isOnMarket, CancellationToken cancel)
+{
+    TimeSpan PollEvery => TimeSpan.FromMilliseconds(isOnMarket ? 1_000 : 500);
+
+    string Where => (isOnMarket ? " --market" : "")
+        + (parsed.GetValue(context.Options.Node) is { } name ? $" --node {name}" : "");
+
+    /// <summary>A verb with --market. A holder has no other coins, so the option is implied there.</summary>
+    public static Command Of(
+        CliContext context, string name, string description, Func<ParseResult, TokenVerbs, Task> run,
+        params Symbol[] parameters)
+    {
+        var market = new Option<bool>("--market")
+        { Description = "use the account's money on the market that it has joined; implied at a holder" };
+        return Verb.Ask(context, name, description, async (parsed, admin, _, cancel) =>
+        {
+            try
+            {
+                if (!parsed.GetValue(market))
+                {
+                    await run(parsed, new(context, parsed, admin, isOnMarket: false, cancel));
+                    return;
+                }
+            }
+            catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
+            {
+                if (!await IsHolderAsync(admin, cancel))
+                    throw;
+            }
+            await run(parsed, new(context, parsed, admin, isOnMarket: true, cancel));
+        }, [.. parameters, market]);
+    }
+
+    public async Task BalanceAsync(string? address)
+    {
+        var owner = await OwnerAsync(address);
+        if (isOnMarket)
+        {
+            var money = await CallAsync(MarketRoutes.GetBalance.With(TokenRoutes.Address, owner?.ToString()));
+            Print(owner is null || money.Address == owner ? money : throw Outdated());
+            return;
+        }
+        var view = await CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, owner?.ToString()));
+        context.Printer(parsed).One(view, AdminJson.Default.BalanceView,
+            ("address", view.ShownAddress),
+            ("in hex", view.Address.ToString()),
+            ("balance", $"{Units.Quil(view.Units)}  ({Units.Count(view.Coins, "coin")})"),
+            ("to claim", view.ClaimableUnits is { } units ? Units.Quil(units) : "-"),
+            ("of all", Units.Quil(view.CirculatingUnits)),
+            ("frame", $"{view.Frame}{(view.Warning is null ? "" : $"; {view.Warning}")}"));
+    }
+
+    public async Task CoinsAsync(string? address)
+    {
+        var route = isOnMarket ? MarketRoutes.ListCoins : TokenRoutes.ListCoins;
+        context.Printer(parsed).List(
+            (await CallAsync(route.With(TokenRoutes.Address, (await OwnerAsync(address))?.ToString()))).Items,
+            AdminJson.Default.CoinView,
+            new("COIN", coin => coin.Id.ToString()),
+            new("AMOUNT", coin => Units.Quil(coin.Units), Right: true),
+            new("FRAME", coin => coin.Frame.ToString(CultureInfo.InvariantCulture), Right: true));
+    }
+
+    public async Task OrdersAsync() => context.Printer(parsed).List(
+        (await CallAsync(isOnMarket ? MarketRoutes.ListOrders : TokenRoutes.ListOrders)).Items,
+        AdminJson.Default.OrderView,
+        new("ORDER", order => $"{order.Id}", Right: true),
+        new("STATE", StateOf),
+        new("FRAME", order => order.Frame == 0 ? "-" : $"{order.Frame}", Right: true),
+        new("WHAT", order => order.Description + (order.Reason.Length > 0 ? $": {order.Reason}" : "")));
+
+    public async Task HistoryAsync() => HistoryVerb.Print(
+        context, parsed, await CallAsync(isOnMarket ? MarketRoutes.GetHistory : TokenRoutes.GetHistory));
+
+    public async Task WaitAsync(long id) => Print(await FollowAsync(await OrderAsync(id), untilFinal: true));
+
+    public async Task ClaimAsync(bool untilFinal)
+        => await FinishAsync(await CallAsync(isOnMarket ? MarketRoutes.Withdraw : TokenRoutes.Claim), untilFinal);
+
+    /// <param name="units">Null for everything.</param>
+    public async Task QuoteAsync(string to, UInt128? units)
+    {
+        await PayeeAsync(to);
+        var quote = await CallAsync(QuoteRoute(units));
+        context.Printer(parsed).One(quote, PaymentJson.Default.QuoteView,
+            ("amount", Units.FineQuil(quote.Units)), ("fee", FeeOf(quote)));
+    }
+
+    /// <param name="units">Null for everything.</param>
+    public async Task TransferAsync(string to, UInt128? units, bool asks, bool untilFinal)
+    {
+        var (payee, quote) = (await PayeeAsync(to), await TryQuoteAsync(units));
+        var amount = (quote?.Units ?? units) is { } known ? Units.FineQuil(known) : "everything";
+        if (quote is not null && (quote.FeeUnits > 0 || units is null))
+            context.Say(parsed, $"the payee gets {amount}; the fee is {FeeOf(quote)}");
+        if (asks && !isOnMarket
+            && await CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{payee}")) is { IsKnown: false } view)
+        {
+            context.Complain($"The chain has no record of this address:\n  {view.ShownAddress}\n  {view.Address}");
+            if (view.Warning is not null)
+                context.Complain("This node may be behind; see `quil status`.");
+            await ConfirmAsync($"Coins sent to a wrong address are lost. Send {amount}?");
+        }
+        else if (asks && units is null && quote is not null)
+            await ConfirmAsync($"Send the whole balance, {amount}?");
+        var request = new TransferRequest(payee, units) { All = units is null ? true : null };
+        await FinishAsync(await PlaceAsync(isOnMarket ? MarketRoutes.Pay : TokenRoutes.Transfer, request), untilFinal);
+    }
+
+    public async Task<OrderView> PlaceAsync<TRequest>(AdminRoute<TRequest, OrderView> route, TRequest request)
+    {
+        try
+        {
+            return await admin.CallAsync(route, request, cancel);
+        }
+        catch (CliException e) when (isOnMarket && e.ExitCode == ExitCode.NotFound)
+        {
+            throw Outdated();
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.Timeout)
+        {
+            throw new CliException(e.ExitCode, e.Code, $"{e.Message}; the node may have taken the order",
+                $"see `quil token orders{Where}` before you repeat it");
+        }
+    }
+
+    /// <summary>A market shows only final frames, so an order there is always followed to the end.</summary>
+    public async Task FinishAsync(OrderView order, bool untilFinal)
+    {
+        order = await FollowAsync(order, untilFinal);
+        if (!isOnMarket)
+        {
+            Print(order);
+            return;
+        }
+        try
+        {
+            var money = await CallAsync(MarketRoutes.GetBalance);
+            context.Say(parsed, $"order {order.Id} is final, {Outcome(order)}");
+            Print(money with { Order = order });
+        }
+        catch (CliException)
+        {
+            // The order has succeeded, whether or not the balance can be read.
+            Print(order);
+        }
+    }
+
+    static async Task<bool> IsHolderAsync(AdminClient node, CancellationToken stop)
+    {
+        try
+        {
+            await node.DoAsync(HolderRoutes.GetStatus, null, stop);
+            return true;
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
+        {
+            return false;
+        }
+    }
+
+    async Task<OrderView> FollowAsync(OrderView order, bool untilFinal)
+    {
+        var said = "";
+        while (order.Phase == "Waiting" || (untilFinal && order is { Phase: "Done", IsFinal: false }))
+        {
+            var progress = order.Phase == "Done"
+                ? $"included in frame {order.Frame}; waiting until it is final (see `quil status`)"
+                : order.Reason.Length > 0 ? order.Reason
+                : isOnMarket ? "stored; waiting until it is final" : "accepted; waiting for a frame";
+            if (progress != said)
+                context.Say(parsed, $"order {order.Id}: {said = progress} ...");
+            await Task.Delay(PollEvery, cancel);
+            try
+            {
+                order = await OrderAsync(order.Id);
+            }
+            catch (CliException e)
+            {
+                throw new CliException(e.ExitCode == ExitCode.NotFound ? ExitCode.Unavailable : e.ExitCode, e.Code,
+                    $"{e.Message}; order {order.Id} is stored, and may still be carried out",
+                    $"do not repeat it, but run `quil token wait {order.Id}{Where}`");
+            }
+        }
+        return order.Phase == "Done" ? order : throw new CliException(ExitCode.Failed, order.Phase,
+            order.Reason.Length > 0 ? order.Reason : $"the node has no record of order {order.Id}",
+            $"see `quil token orders{Where}` and `quil token balance{Where}`");
+    }
+
+    /// <summary>Without a quote the order is still placed: the node may be older, or coins may be on their way.
+    /// </summary>
+    async Task<QuoteView?> TryQuoteAsync(UInt128? units)
+    {
+        try
+        {
+            return await admin.CallAsync(QuoteRoute(units), cancel);
+        }
+        catch (CliException e) when (e.ExitCode is ExitCode.NotFound or ExitCode.Conflict && units is not null)
+        {
+            return null;
+        }
+    }
+
+    async Task ConfirmAsync(string question)
+    {
+        if (!await context.AgreesAsync(question, cancel))
+            throw new CliException(ExitCode.Failed, "Declined", "nothing was sent", "check the address, or add --yes");
+    }
+
+    AdminRoute<QuoteView> QuoteRoute(UInt128? units) => (isOnMarket ? MarketRoutes.GetQuote : TokenRoutes.GetQuote)
+        .With(TokenRoutes.Units, units?.ToString(CultureInfo.InvariantCulture));
+
+    Task<OrderView> OrderAsync(long id)
+        => CallAsync((isOnMarket ? MarketRoutes.GetOrder : TokenRoutes.GetOrder).With(TokenRoutes.Id, id));
+
+    Task<Bytes32> PayeeAsync(string text) => isOnMarket
+        ? AddressInput.OnMarketAsync(admin, text, cancel) : AddressInput.OnOwnChainAsync(admin, text, cancel);
+
+    async Task<Bytes32?> OwnerAsync(string? text) => string.IsNullOrEmpty(text) ? null : await PayeeAsync(text);
+
+    async Task<T> CallAsync<T>(AdminRoute<T> route)
+    {
+        try
+        {
+            return await admin.CallAsync(route, cancel);
+        }
+        catch (CliException e) when (isOnMarket && e.ExitCode == ExitCode.NotFound)
+        {
+            throw Outdated();
+        }
+    }
+
+    void Print(OrderView order)
+    {
+        context.Printer(parsed).One(order, AdminJson.Default.OrderView, (StateOf(order), Outcome(order)));
+        if (!order.IsFinal)
+            context.Say(parsed, $"to wait until it is final: `quil token wait {order.Id}{Where}`, or --wait next time");
+    }
+
+    void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
+        ("address", view.ShownAddress),
+        ("coins", $"{Units.FineQuil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"
+            + (view.Warning is null ? "" : $"; {view.Warning}")),
+        ("escrow", Units.FineQuil(view.EscrowUnits)),
+        ("to claim", Units.FineQuil(view.ClaimableUnits)),
+        ("bond", Units.FineQuil(view.BondUnits)),
+        ("frame", $"{view.Frame} of the market, final"));
+
+    static CliException Outdated() => new(ExitCode.NotFound, "NotFound",
+        "the node is of version 0.6.0 or older, which keeps no orders on a market and cannot prove a payment there",
+        "upgrade the node, or use the program of its version");
+
+    static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.FineQuil(quote.FeeUnits);
+
+    static string Outcome(OrderView order) => $"in frame {order.Frame}{(order.IsFinal ? "" : ", not final yet")}"
+        + (order.FeeUnits is { } fee ? $", for a fee of {fee} units" : "");
+
+    static string StateOf(OrderView order)
+        => order.Phase != "Done" ? order.Phase.ToLowerInvariant() : order.IsFinal ? "final" : "included";
+}
