@@ -24,9 +24,9 @@ sealed class RouterActor : ReceiveActor, IWithTimers
     readonly TopicsSettings _settings;
     readonly IActorRef _net;
     readonly Router _router;
-    readonly Queue<(FrameReceived Frame, Instant Until)> _held = new();
+    readonly HeldFrames _held;
     readonly SignatureChecks _checks;
-    Instant? _armed;
+    Instant? _armed, _heldUntil;
     bool _mustReconnect, _flushing, _hasPenalties;
 
     public RouterActor(
@@ -39,12 +39,17 @@ sealed class RouterActor : ReceiveActor, IWithTimers
             ? MessageSigner.Ed25519Key(identity.Seed.Span, now, settings.Signatures)
             : MessageSigner.None(identity.PeerId);
         _router = new Router(settings.Router, signer, new Random(seed), now);
+        _held = new HeldFrames(settings, () => _router.ChecksPending, _router.ChecksPendingFrom);
         ReceiveOwnNode();
         ReceiveScores();
         ReceiveNet();
         Receive<SignaturesVerified>(OnVerified);
         Receive<VerdictsReached>(OnVerdicts);
-        Receive<HeldTooLong>(_ => TakeHeld());
+        Receive<HeldTooLong>(_ =>
+        {
+            _heldUntil = null;
+            TakeHeld();
+        });
         Receive<DeadlineReached>(_ => OnDeadline());
         Receive<Flush>(_ => OnFlush());
     }
@@ -182,34 +187,22 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Give(new RouterInput.PeerDisconnected(peer));
     }
 
-    /// <summary>Applies backpressure: while many messages await checks, frames are held along with their flow-control
-    /// credit, which slows fast senders without loss. Frames are held only briefly, so that a slow validator has its
-    /// messages throttled instead of stalling the router. The streams' windows bound what is held.</summary>
     void OnFrame(FrameReceived received)
     {
-        if (_held.Count == 0 && _router.ChecksPending < _settings.ChecksPendingHigh)
-        {
+        if (!_held.TryHold(received, Now))
             TakeFrame(received);
-            return;
-        }
-        if (_held.Count == 0)
-            Timers.StartSingleTimer(HeldTimer, new HeldTooLong(), _settings.FrameHeldMax);
-        _held.Enqueue((received, Now + _settings.FrameHeldMax));
+        else if (_heldUntil is null)
+            TakeHeld();
     }
 
     void TakeHeld()
     {
         var now = Now;
-        while (_held.TryPeek(out var held)
-            && (held.Until <= now || _router.ChecksPending < _settings.ChecksPendingHigh))
-        {
-            _held.Dequeue();
-            TakeFrame(held.Frame);
-        }
-        if (_held.TryPeek(out var next))
-            Timers.StartSingleTimer(HeldTimer, new HeldTooLong(), next.Until - now);
-        else
-            Timers.Cancel(HeldTimer);
+        while (_held.Take(now) is { } frame)
+            TakeFrame(frame);
+        // Deadlines only grow, so a timer that is already set is never late.
+        if (_heldUntil is null && (_heldUntil = _held.Deadline) is { } until)
+            Timers.StartSingleTimer(HeldTimer, new HeldTooLong(), until - now);
     }
 
     void TakeFrame(FrameReceived received)
@@ -227,20 +220,14 @@ sealed class RouterActor : ReceiveActor, IWithTimers
     {
         foreach (var item in verified.Items)
             Give(new RouterInput.SignatureChecked(item.Ticket, item.Valid));
-        OnProgress();
+        TakeHeld();
     }
 
     void OnVerdicts(VerdictsReached reached)
     {
         foreach (var item in reached.Items)
             Give(new RouterInput.Validated(item.Ticket, item.Verdict));
-        OnProgress();
-    }
-
-    void OnProgress()
-    {
-        if (_held.Count > 0 && _router.ChecksPending < _settings.ChecksPendingHigh)
-            TakeHeld();
+        TakeHeld();
     }
 
     void OnChannelOpened(ChannelOpened opened)

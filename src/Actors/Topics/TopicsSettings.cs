@@ -14,7 +14,8 @@ public sealed record TopicsSettings
     /// <summary>A validation that takes longer counts as a local fault.</summary>
     public TimeSpan ValidationTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Incoming frames are held while this many messages await signature checks or validators.</summary>
+    /// <summary>The frames of busy peers are held while this many messages await signature checks or validators.
+    /// </summary>
     public int ChecksPendingHigh { get; init; } = 512;
 
     /// <summary>The longest that a frame is held. Long enough to ride out a brief lack of processor time.</summary>

@@ -21,6 +21,8 @@ sealed class MessagePipeline(
 
     public int PendingCount => _validation.Count;
 
+    public int PendingFrom(PeerId peer) => _validation.CountFrom(peer);
+
     public void Received(Peer from, KeyFamily family, ReceivedMessage message, Instant now)
     {
         var view = message.View;

@@ -101,6 +101,9 @@ public sealed class Router
     /// <summary>Messages waiting for the check of their signature or for validators.</summary>
     public int ChecksPending => _path.PendingCount;
 
+    /// <summary>How many of those this peer has sent first.</summary>
+    internal int ChecksPendingFrom(PeerId peer) => _path.PendingFrom(peer);
+
     /// <summary>Peers that subscribe all of a key and can be written to.</summary>
     public int WritableSubscribers(Key key)
         => _state.Peers.SubscribersOf(key).Count(peer => peer.OutboxOf(key.Family) is not null);

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Peers;
+
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The messages being checked, by ticket, within the limits of queue, key and node.</summary>
@@ -6,6 +8,7 @@ sealed class Validation(RouterSettings settings, long firstTicket)
 {
     readonly Dictionary<long, PendingMessage> _byTicket = [];
     readonly Dictionary<Key, int> _withValidators = [];
+    readonly Dictionary<PeerId, int> _bySender = [];
     long _lastTicket = firstTicket;
     int _signatures;
 
@@ -13,6 +16,8 @@ sealed class Validation(RouterSettings settings, long firstTicket)
 
     public bool HasRoom => _byTicket.Count < settings.ValidationPerNodeMax
         && (!settings.Signed || _signatures < settings.ValidationQueueMax);
+
+    public int CountFrom(PeerId peer) => _bySender.GetValueOrDefault(peer);
 
     public long NextTicket() => ++_lastTicket;
 
@@ -22,7 +27,7 @@ sealed class Validation(RouterSettings settings, long firstTicket)
     {
         candidate.SignaturePending = true;
         _signatures++;
-        _byTicket.Add(candidate.Ticket, candidate);
+        Add(candidate);
     }
 
     /// <summary>False when the key's validators have too much already.</summary>
@@ -34,7 +39,7 @@ sealed class Validation(RouterSettings settings, long firstTicket)
             return false;
         candidate.SignaturePending = false;
         _withValidators[candidate.Key] = count + 1;
-        _byTicket.Add(candidate.Ticket, candidate);
+        Add(candidate);
         return true;
     }
 
@@ -42,6 +47,8 @@ sealed class Validation(RouterSettings settings, long firstTicket)
     {
         if (!_byTicket.Remove(candidate.Ticket))
             return;
+        if (--_bySender[candidate.First.From] == 0)
+            _bySender.Remove(candidate.First.From);
         if (candidate.SignaturePending)
             _signatures--;
         else if (_withValidators[candidate.Key] is var count and > 1)
@@ -53,4 +60,10 @@ sealed class Validation(RouterSettings settings, long firstTicket)
     /// <summary>All candidates of keys that are not accepted any more, in the order of arrival.</summary>
     public IReadOnlyList<PendingMessage> Where(Predicate<Key> predicate)
         => [.. _byTicket.Values.Where(c => predicate(c.Key)).OrderBy(c => c.Ticket)];
+
+    void Add(PendingMessage candidate)
+    {
+        _byTicket.Add(candidate.Ticket, candidate);
+        _bySender[candidate.First.From] = CountFrom(candidate.First.From) + 1;
+    }
 }
