@@ -30,12 +30,12 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         => IMarketRequest.Of(request) is { } body && level >= LevelOf(body);
 
     /// <summary>Whether a signature inside the request's body is invalid.</summary>
-    public static bool HasBadSignature(Request request, SignatureScheme signatures) => IMarketRequest.Of(request) switch
+    public static bool HasBadSignature(Request request, SignatureScheme scheme) => IMarketRequest.Of(request) switch
     {
         CommitManifest commit => !commit.Manifest.IsSignedBy(
-            commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, signatures),
-        RegisterValidator register => !register.ProvesPossession(request.Filter, request.PublicKey, signatures),
-        Redeem redeem => !redeem.Voucher.IsSigned(request.Filter, signatures),
+            commit.Signer ?? commit.Manifest.Account, commit.AccountSignature, scheme),
+        RegisterValidator register => !register.ProvesPossession(request.Filter, request.PublicKey, scheme),
+        Redeem redeem => !redeem.Voucher.IsSigned(request.Filter, scheme),
         _ => false,
     };
 

@@ -8,8 +8,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Delayed execution of frames. A frame's requests run in ascending H_qa/order(beacon || requestHash),
-/// with the <see cref="FrameBeacon"/> of pulse p + D_o, once that pulse exists. An instance does not change after it has
-/// been returned, so the <see cref="ExecutionCache"/> can share it.</summary>
+/// with the <see cref="FrameBeacon"/> of pulse p + D_o, once that pulse exists. An instance never changes once it is
+/// returned, so the <see cref="ExecutionCache"/> can share it.</summary>
 sealed class Execution
 {
     readonly Genesis _genesis;
