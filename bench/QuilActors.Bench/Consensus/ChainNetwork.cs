@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.NetworkInformation;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
@@ -10,8 +11,7 @@ using QuilActors.Actors;
 
 namespace QuilActors.Bench.Consensus;
 
-/// <summary>Four nodes of a local network as processes, all but the last one with a past that was made for them.
-/// </summary>
+/// <summary>Four nodes of a local network as processes, with a past that was made for them.</summary>
 sealed class ChainNetwork : IDisposable
 {
     public const int Nodes = 4;
@@ -27,13 +27,17 @@ sealed class ChainNetwork : IDisposable
     readonly DevnetLayout _layout;
 
     /// <param name="past">So many seconds ago the network began.</param>
-    public ChainNetwork(TimeSpan past)
+    /// <param name="program">Writes the network's files and runs its nodes; null for this build.</param>
+    public ChainNetwork(TimeSpan past, string? program = null)
     {
         var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(at => at.Port).ToList();
         _layout = Enumerable.Range(0, 100)
             .Select(i => new DevnetLayout(_home.FullName, Nodes, FirstPort + i * Nodes * PortsEach))
             .First(layout => !layout.Nodes.SelectMany(node => node.Ports).Any(taken.Contains));
-        DevnetSetup.Prepare(_layout);
+        if (program is null)
+            DevnetSetup.Prepare(_layout);
+        else
+            Init(program);
         Members = [.. _layout.Nodes.Select(node => NodeKeys.Read(node.Name, node.KeyFile))];
         var genesis = GenesisFile.Parse(File.ReadAllText(_layout.GenesisFile));
         Genesis = genesis with
@@ -43,7 +47,7 @@ sealed class ChainNetwork : IDisposable
             Profile = ConsensusProfile.Devnet with { IndexSteps = genesis.Profile.IndexSteps },
         };
         File.WriteAllText(_layout.GenesisFile, GenesisFile.ToJson(Genesis));
-        All = [.. _layout.Nodes.Select(node => new ChildNode(node, allowWrite: false))];
+        All = [.. _layout.Nodes.Select(node => new ChildNode(node, allowWrite: false) { Program = program })];
     }
 
     public Genesis Genesis { get; }
@@ -52,7 +56,16 @@ sealed class ChainNetwork : IDisposable
 
     public IReadOnlyList<ChildNode> All { get; }
 
-    public static string JournalOf(ChildNode node) => Path.Combine(node.Layout.Folder, "data", Node.JournalFile);
+    /// <summary>Starts these nodes with a past, and waits until they follow one head.</summary>
+    public void Start(IReadOnlyList<ChildNode> nodes, PastFrames past)
+    {
+        foreach (var node in nodes)
+        {
+            PastJournal.Write(Path.Combine(node.Layout.Folder, "data", Node.JournalFile), Genesis, past);
+            node.Start();
+        }
+        WaitUntilInStep(nodes);
+    }
 
     /// <summary>Everything but its key and settings goes.</summary>
     public static void Empty(ChildNode node)
@@ -72,6 +85,12 @@ sealed class ChainNetwork : IDisposable
         where T : class
     {
         using var admin = Connect(node);
+        return AnswerOf(admin, route);
+    }
+
+    public static T? AnswerOf<T>(AdminClient admin, AdminRoute<T> route)
+        where T : class
+    {
         try
         {
             return Blocking.Get(admin.CallAsync(route, CancellationToken.None));
@@ -107,5 +126,16 @@ sealed class ChainNetwork : IDisposable
             node.Dispose();
         }
         _home.Delete(recursive: true);
+    }
+
+    void Init(string program)
+    {
+        using var init = Process.Start(new ProcessStartInfo(program,
+            ["init", "--home", _home.FullName, "--nodes", $"{Nodes}", "--base-port", $"{_layout.BasePort}"])
+        { RedirectStandardOutput = true })!;
+        init.StandardOutput.ReadToEnd();
+        init.WaitForExit();
+        if (init.ExitCode != 0)
+            throw new InvalidOperationException($"{program} init ended with exit code {init.ExitCode}");
     }
 }

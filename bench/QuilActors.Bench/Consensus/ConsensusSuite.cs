@@ -11,38 +11,33 @@ namespace QuilActors.Bench.Consensus;
 /// </summary>
 sealed class ConsensusSuite : IBenchSuite
 {
-    const int Past = 2_000, Rounds = 3, Requests = 3_000, FinalFrames = 64, ReversedFrames = 300, Pairs = 21;
+    const int Past = 2_000, Rounds = 3, FinalFrames = 64, ReversedFrames = 300, Pairs = 21;
 
     public string Name => "consensus";
 
-    public IReadOnlyList<BenchResult> Run(Action<string> note)
+    public IReadOnlyList<string> Rows { get; } = ["chain", "transfers", "versus"];
+
+    public IReadOnlyList<BenchResult> Run(Action<string> note) => Run(Rows, note);
+
+    public IReadOnlyList<BenchResult> Run(IReadOnlyList<string> rows, Action<string> note) =>
+    [
+        .. rows.Contains("chain") ? Chain(note) : [],
+        .. rows.Contains("transfers") ? TransferRows.Costs(note) : [],
+        .. rows.Contains("versus") ? TransferRows.Versus(note) : [],
+    ];
+
+    static BenchResult[] Chain(Action<string> note)
     {
         using var network = new ChainNetwork(TimeSpan.FromSeconds(Past));
         note($"makes {Past} frames with real delay proofs");
         var past = new PastFrames(network.Genesis, network.Members, Past);
         var reversed = Reversed(past);
         note($"reversed frames take {reversed.Ratio:0.00} of the time");
-        var late = network.All[^1];
-        foreach (var node in network.All.SkipLast(1))
-        {
-            PastJournal.Write(ChainNetwork.JournalOf(node), network.Genesis, past);
-            node.Start();
-        }
-        ChainNetwork.WaitUntilInStep(network.All.SkipLast(1));
-        var join = Join(network, late, note);
+        network.Start([.. network.All.SkipLast(1)], past);
+        var join = Join(network, network.All[^1], note);
         var final = Final(network.All[0]);
         note($"final after {final:0.0} slots");
-        using var load = new RequestLoad(network);
-        load.MakeCoins();
-        note($"{load.Coins} coins");
-        var rate = Interleaved.Median(Enumerable.Range(0, Rounds).Select(_ => Rate(network, load, note)));
-        return
-        [
-            new BenchResult($"requests-{ChainNetwork.Nodes}-nodes", rate, "1/s"),
-            new BenchResult("finality-slots", final, "slots").AtMost(17),
-            .. join,
-            reversed,
-        ];
+        return [new BenchResult("finality-slots", final, "slots").AtMost(17), .. join, reversed];
     }
 
     /// <summary>From the start of a node until it follows the head of the others: first without data, then with all.
@@ -70,15 +65,6 @@ sealed class ConsensusSuite : IBenchSuite
             note($"in step after {taken:0.0} s and {late.ProcessorTime.TotalSeconds:0.0} s of processor time");
             return taken;
         }
-    }
-
-    static double Rate(ChainNetwork network, RequestLoad load, Action<string> note)
-    {
-        var before = network.All.Sum(static node => node.ProcessorTime.TotalMilliseconds);
-        var rate = load.Rate(Requests);
-        var each = (network.All.Sum(static node => node.ProcessorTime.TotalMilliseconds) - before) / Requests;
-        note($"{rate:0} requests of {load.Bytes} bytes a second, {each:0.0} ms of processor time each in all nodes");
-        return rate;
     }
 
     /// <summary>Slots from a frame's stamp until a node knows it as final, the median of some frames.</summary>

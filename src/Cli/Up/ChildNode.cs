@@ -33,6 +33,9 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>An optional command prefix that runs the node, for example in another network namespace.</summary>
     public IReadOnlyList<string> On { get; init; } = [];
 
+    /// <summary>The program that runs the node; null for this one.</summary>
+    public string? Program { get; init; }
+
     public bool IsHolder { get; init; }
 
     public bool IsRunning => Running is not null;
@@ -139,18 +142,19 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             _errors.Clear();
             (_lastLine, _stopExtensions) = ("", 0);
         }
+        var program = Program ?? Environment.ProcessPath!;
         var start = new ProcessStartInfo
         {
-            FileName = On.Count > 0 ? On[0] : Environment.ProcessPath!,
+            FileName = On.Count > 0 ? On[0] : program,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        foreach (var argument in On.Count > 0 ? On.Skip(1).Append(Environment.ProcessPath!) : [])
+        foreach (var argument in On.Count > 0 ? On.Skip(1).Append(program) : [])
             start.ArgumentList.Add(argument);
         // `dotnet quil.dll` or the apphost: the entry assembly is an argument only in the first case.
-        if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
+        if (Path.GetFileNameWithoutExtension(program) == "dotnet")
             start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "quil.dll"));
         foreach (var argument in (string[])[
             "run", "--config", Layout.ConfigFile, "--exit-with-parent",
