@@ -67,11 +67,12 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     async Task PayAsync(List<MarketGrant> grants)
     {
         var total = grants.Aggregate(UInt128.Zero, static (sum, grant) => sum + grant.Units);
-        await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.GetBalance, cancel),
-            view => view.ClaimableUnits > total);
+        // A claim takes only what the chain itself records as final, which can be less than the node shows.
+        while ((await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.GetBalance, cancel),
+            view => view.Units + view.ClaimableUnits > total)).Units <= total)
+            await OrderAsync("claim", admin => admin.CallAsync(TokenRoutes.Claim, cancel));
         say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to "
             + $"{string.Join(", ", grants.Select(static grant => grant.Node.Name))} ...");
-        await OrderAsync("claim", admin => admin.CallAsync(TokenRoutes.Claim, cancel));
         // One split for all, since each transfer would otherwise wait for its own.
         var coins = await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.ListCoins, cancel));
         if (coins.Items.FirstOrDefault(one => one.Units > total) is { } coin)

@@ -56,9 +56,9 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         Row("try", Quil("market offers", layout));
         foreach (var words in (string[])["fs mb docs", "fs cp FILE fs://docs/", "account status"])
             Row("", Quil(words, market.Accounts[0]));
-        const string Job = "app job run FILE.wasm --over BUCKET --out results --on market --reveal --budget 1";
+        const string Job = "app job run FILE.wasm --over BUCKET --out results --on market --reveal --budget";
         if (market.SellsCores)
-            Row("", Quil(Job, market.Accounts[0]));
+            Row("", Quil($"{Job} {(market.File.Genesis.Profile.IsFairLaunch ? "0.1" : "1")}", market.Accounts[0]));
         Row("", Quil("holder status --node h1", layout));
         foreach (var words in market.Validators is [] ? [] : (string[])["market seats", "validator status --node h1"])
             Row("", Quil(words, layout));

@@ -25,4 +25,19 @@ public sealed class LocalMarketTests : IDisposable
         Assert.Equal(wasMarket ? null : typeof(SetupException), refusal?.GetType());
         Assert.Equal(wasMarket, LocalMarket.IsIn(_home));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_home_keeps_its_launch_and_refuses_a_fair_one_that_it_lacks(bool wasFair)
+    {
+        var layout = RealNodes.FreeLayout(_home, 1);
+        DevnetSetup.Prepare(layout, profile: wasFair ? FairLaunchOption.ProfileFor(layout) : null);
+
+        var refusal = Record.Exception(() => DevnetSetup.Prepare(layout, profile: FairLaunchOption.ProfileFor(layout)));
+        DevnetSetup.Prepare(layout);
+
+        Assert.Equal(wasFair ? null : typeof(SetupException), refusal?.GetType());
+        Assert.Equal(wasFair, GenesisSetup.Read(layout.GenesisFile).Profile.IsFairLaunch);
+    }
 }

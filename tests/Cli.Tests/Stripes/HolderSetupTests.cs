@@ -64,6 +64,36 @@ public sealed class HolderSetupTests : IDisposable
             set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
     }
 
+    [Theory]
+    [InlineData(true, "", true)]
+    [InlineData(true, "--tickets ALWAYS --ticket-cores 3", true)]
+    [InlineData(true, "--tickets off --ticket-cores 3", false)]
+    [InlineData(true, "--tickets 1", false)]
+    [InlineData(false, "--tickets off", true)]
+    [InlineData(false, "--tickets bond", false)]
+    [InlineData(false, "--ticket-cores 1", false)]
+    public async Task Init_honours_the_options_for_tickets_or_refuses_them(bool isFair, string words, bool isTaken)
+    {
+        var (file, member) = (Path.Combine(_layout.Home, "m.json"), SettingsOf("n1").Node);
+        var node = new Multiaddr(HostKind.Ip4, "127.0.0.1", 8336).WithPeer(NodeKeys.PeerOf(member.KeyFile));
+        var genesis = GenesisSetup.Read(member.GenesisFile);
+        genesis = genesis with { Profile = genesis.Profile with { IsFairLaunch = isFair } };
+        await File.WriteAllTextAsync(file, new MarketFile(genesis, [node]).ToJson());
+
+        var (exit, said) = await InitAsync(["--market", file, "--size", "1TiB", "--price", "1",
+            .. words.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+        Assert.Equal(isTaken ? ExitCode.Ok : ExitCode.Usage, exit);
+        Assert.Equal(isTaken, Directory.Exists(Path.Combine(_layout.Home, "h1")));
+        Assert.Equal(isFair && isTaken, said.Contains("it needs no coins", StringComparison.Ordinal));
+        if (!isTaken)
+            return;
+        Assert.Equal(!isFair ? new TicketSettings(TicketGoal.Off, null)
+            : words.Length == 0 ? default : new(TicketGoal.Always, 3), SettingsOf("h1").Holder.Tickets);
+        Assert.All((string[])["tickets=sometimes", "ticket-cores=0"],
+            set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
+    }
+
     [Fact]
     public async Task Init_refuses_an_expired_market_file_and_an_existing_holder_keeps_its_own()
     {
