@@ -100,7 +100,7 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
             add?.Invoke(book, coins, book.FreeIn(view.Funds));
             Attend(book);
             if (isCurrent)
-                book.Advance(view, request => wallet.Sign(request with { PublicKey = wallet.Key }, coins.Escrow), now());
+                book.Advance(view, one => wallet.Sign(one with { PublicKey = wallet.Key }, coins.Escrow), now());
         });
         if (!stored.IsOk)
             return stored.Failure;

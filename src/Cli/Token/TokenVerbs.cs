@@ -60,9 +60,10 @@ sealed class TokenVerbs(
     public async Task CoinsAsync(string? address)
     {
         var route = isOnMarket ? MarketRoutes.ListCoins : TokenRoutes.ListCoins;
-        context.Printer(parsed).List(
-            (await CallAsync(route.With(TokenRoutes.Address, (await OwnerAsync(address))?.ToString()))).Items,
-            AdminJson.Default.CoinView,
+        var coins = (await CallAsync(route.With(TokenRoutes.Address, (await OwnerAsync(address))?.ToString()))).Items;
+        if (coins.Count == TokenRoutes.CoinsMax)
+            context.Say(parsed, $"only the {coins.Count} largest coins are listed; `quil token balance` counts all");
+        context.Printer(parsed).List(coins, AdminJson.Default.CoinView,
             new("COIN", coin => coin.Id.ToString()),
             new("AMOUNT", coin => Units.Quil(coin.Units), Right: true),
             new("FRAME", coin => coin.Frame.ToString(CultureInfo.InvariantCulture), Right: true));

@@ -58,7 +58,7 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
         var wallet = await find();
         var (state, chain) = (await Payer.AdvanceAsync(wallet), wallet.Client.Genesis.Chain);
         return state.IsOk ? HistoryList.Of(state.Value.Book.History, chain, state.Value.Coins.Warning)
-            : HistoryList.Of(Require(await Payer.ReadAsync()).History, chain, $"it may be out of date: {state.Failure}");
+            : HistoryList.Of(Require(await Payer.ReadAsync()).History, chain, $"it may be outdated: {state.Failure}");
     }
 
     async Task<QuoteView> QuoteAsync(HttpContext http)

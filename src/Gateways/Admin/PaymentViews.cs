@@ -9,10 +9,8 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>What the routes of a member's wallet and of money on a market have in common.</summary>
 static class PaymentViews
 {
-    const int CoinsShownMax = 1_000;
-
     public static ItemList<CoinView> CoinsOf(IEnumerable<Coin> largestFirst) => new([.. largestFirst
-        .Take(CoinsShownMax).Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]);
+        .Take(TokenRoutes.CoinsMax).Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]);
 
     public static OrderView Of(OrderState order)
         => new(order.Id, $"{order.Phase}", order.Reason, order.Frame, order.Fee > 0 ? order.Fee : null)

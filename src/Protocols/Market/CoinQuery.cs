@@ -29,7 +29,8 @@ sealed record CoinQuery(IReadOnlyList<Bytes32> Ids)
     }
 
     public static CoinQuery Read(ref CanonicalReader reader)
-        => new(Canonical.ReadHashes(ref reader, IdsMax)) { After = (reader.U128(), reader.B32()), Spent = reader.B32() };
+        => new(Canonical.ReadHashes(ref reader, IdsMax))
+        { After = (reader.U128(), reader.B32()), Spent = reader.B32() };
 }
 
 /// <summary>The part of an answer that a <see cref="CoinQuery"/> adds.</summary>

@@ -5,6 +5,9 @@ namespace QuilActors.Protocols.Routes;
 /// <summary>The routes for balances, coins and the wallet's orders.</summary>
 static class TokenRoutes
 {
+    /// <summary>The most coins that a route lists.</summary>
+    public const int CoinsMax = 1_000;
+
     public static readonly RouteParameter Address = new(
         "address", "The owner's address, in any of its forms. Default: this node.");
 

@@ -9,6 +9,7 @@ using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Os;
@@ -67,6 +68,7 @@ static class BinaryFormats
             ? new { frame.State.StateRoot, MarketRoot = frame.State.Market.Summary.Root, Check = frame.CheckRoots() }
             : null),
         ["chain.validators"] = OfFields(ValidatorState.Read, state => state.Write),
+        ["coins.pay"] = OfFields(Pay.Read, pay => pay.Write),
         ["database.round"] = Of(ReadDatabaseRound, read => read.Round.Encode()),
         ["volume.round"] = Of(bytes => DatabaseRound.Decode(bytes), round => round.Encode()),
         ["deal.bill"] = OfFields(DealBill.Read, bill => bill.Write),

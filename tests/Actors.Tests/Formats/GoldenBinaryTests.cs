@@ -6,6 +6,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Scoring;
@@ -49,6 +50,8 @@ public sealed class GoldenBinaryTests
             7, new(1), [new(PeerId.FromEd25519(new byte[32]), PenaltyKind.InvalidMessages, "topic", 2.5, 0.75)])),
         ("market.ReleaseAllowance", Canonical.ToArray(new PricedRequest(new ReleaseAllowance(
             Hashes.Sha256([1]), Hashes.Sha256([2]), 3, 4)).ToRequest(default, 0, 5, default).Signed(new byte[32]))),
+        ("1001:wallet.orders.2", SampleOrders()),
+        ("coins.pay", new Pay([Hashes.Sha256([1])], [new(Hashes.Sha256([2]), 3), new(Hashes.Sha256([4]), 5)])),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),
@@ -57,6 +60,18 @@ public sealed class GoldenBinaryTests
         ("deal.state", new DealState(TimeSpan.FromHours(2), Bytes32.Zero, 7, TimeSpan.FromHours(1))),
         ("catalog.holder", new HolderRecord(Bytes32.Zero, "attic", ["/ip4/127.0.0.1/tcp/1"], "home", SizeBytes: 2)),
     ];
+
+    static OrderBook SampleOrders()
+    {
+        var (book, owner) = (new OrderBook { IsExtended = true, Mark = new(1, 2, 3) }, Hashes.Sha256([4]));
+        book.Bind(Hashes.Sha256([5]), owner);
+        book.Add(OrderGoal.Pay(Hashes.Sha256([6]), 7), new(8)).SignBy = new(9);
+        book.Add(OrderGoal.Submit(new(new Split(Hashes.Sha256([10]), [11, 12]))), new(13));
+        var funds = new Funds(owner, [Coin.Of(default, 14, 1_000_000, owner, 15)], new(160_000, 0)) { CanPay = true };
+        book.Advance(new(18, 17, 16, funds, new Dictionary<Bytes32, Outcome>()),
+            static request => request.Signed(new byte[32]), new(8));
+        return book;
+    }
 
     [Fact]
     public void Every_sample_is_read_and_written_as_before() => Assert.All(Golden.Read(), samples =>

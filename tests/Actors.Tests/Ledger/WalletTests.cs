@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Tests.Chain;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
@@ -76,9 +77,36 @@ public sealed class WalletTests
         Assert.Empty(world.Rejects);
         wallet = WalletOf(world, payer);
         AwaitFinal(world, wallet, first.Id + 1);
-        Assert.Equal($"transfer 1.5 QUIL to {CoinAddress.Format(payee)}",
+        Assert.Equal($"transfer 1.5 QUIL to {CoinAddress.Format(payee, world.Genesis.Chain)}",
             Ask<OrderState>(world, wallet, new GetOrder(first.Id)).Description);
         Assert.Equal(OrderPhase.Unknown, Ask<OrderState>(world, wallet, new GetOrder(99)).Phase);
+    }
+
+    [Fact]
+    public void Ten_payments_from_one_coin_share_frames_and_those_that_wait_survive_a_restart()
+    {
+        using var world = new ChainWorld(1, orderDelay: 2);
+        world.Genesis = world.Genesis with { Level = ChainLevel.Integrity };
+        world.Start();
+        var payer = world.Nodes[0];
+        var wallet = WalletOf(world, payer);
+        Assert.True(world.Run(60, () => payer.Status().Finality is { Final.Number: >= 32 }));
+        AwaitFinal(world, wallet, Do(world, wallet, new ClaimOrder()).Id);
+
+        var (first, orders) = (payer.Head, Pay(from: 1));
+        Assert.All(orders, order => Assert.InRange(AwaitFinal(world, wallet, order.Id).Frame, first, first + 12));
+
+        orders = Pay(from: 11);
+        payer.Kill();
+        world.Start();
+        wallet = WalletOf(world, payer);
+        Assert.All(orders, order => AwaitFinal(world, wallet, order.Id));
+        Assert.Equal(Enumerable.Range(1, 20), CoinsOf(payer, Bytes32.Zero).Select(static units => (int)units));
+        Assert.Equal(["Claimed", .. Enumerable.Repeat("Sent", 20)],
+            Ask<WalletRead>(world, wallet, new GetWallet()).Book.History.Entries.Select(static one => $"{one.Kind}"));
+
+        OrderState[] Pay(int from) => [.. Enumerable.Range(from, 10)
+            .Select(units => Ask<OrderState>(world, wallet, new PayOrder(Bytes32.Zero, (uint)units)))];
     }
 
     [Theory]

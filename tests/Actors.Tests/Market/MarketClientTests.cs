@@ -5,6 +5,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Tests.Chain;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -104,6 +105,31 @@ public sealed class MarketClientTests : IDisposable
         Assert.Equal(offers.ToArray(), Node.Wait(() => trusting.OffersAsync()).Value!.Offers);
         Assert.Contains("VDF proof", Read(Client(Scripted)).Failure, StringComparison.Ordinal);
         Assert.Empty(Node.Wait(() => Client(Scripted, Honest).OffersAsync()).Value!.Offers);
+    }
+
+    [Theory]
+    [InlineData(2_001, false, 2_001)]
+    [InlineData(15, true, 15)]
+    [InlineData(20, true, 16)]
+    public void Coins_come_in_pages_and_the_list_of_an_older_node_says_that_it_is_cut(int count, bool isOld, int listed)
+    {
+        Assert.True(Read(Client(Honest)).IsOk);
+        Assert.True(Canonical.TryRead<MarketAnswer>(_last.AsSpan(1), out var real));
+        var (owner, first) = (Node.Identity.Address, _world.Genesis.FirstState());
+        var coins = Enumerable.Range(0, count).Select(i => Coin.Of(default, (uint)i, (uint)(1 + (i % 3)), owner, 1));
+        var state = first.With(0, first.Shards, first.Ring, first.Scores, first.Seen,
+            CoinRules.None.WithAll(coins, static coin => coin.Id));
+        var final = new FinalMarket(
+            real.Balance.Certificate, real.Balance.Header with { StateRoot = state.StateRoot }, state, VoterTrail.None);
+        _script = call => isOld && call[0] == (byte)MarketCall.Coins
+            ? MarketWire.Encode(MarketReply.Refused, "the request is malformed, or not for visitors")
+            : final.Respond((MarketQuery)MarketWire.ReadCall(call)!);
+        var client = Client(MarketChecker.Trusting(SignatureScheme.Ed25519), [Scripted]);
+
+        var statement = Node.Wait(() => client.CoinsAsync(owner)).Value!;
+
+        Assert.Equal((listed, listed), (statement.Coins.Count, statement.Coins.Distinct().Count()));
+        Assert.Equal(listed < count, statement.Warning is not null);
     }
 
     MarketResult<MarketPosition> Read(MarketClient client) => Node.Wait(() => client.AccountAsync(Bytes32.Zero));

@@ -49,7 +49,8 @@ public sealed class PayTests
         var pay = new Pay([.. Enumerable.Range(0, inputs).Select(i => TestChain.Fill((byte)i))],
             [.. Enumerable.Repeat(new PayOutput(Payee.Address, units), outputs)]);
 
-        Assert.Equal(isValid, market.Chain.Rules.CheckRequest(market.Sign(Payer, pay), market.Head) == FrameReject.None);
+        Assert.Equal(
+            isValid, market.Chain.Rules.CheckRequest(market.Sign(Payer, pay), market.Head) == FrameReject.None);
         Assert.False((pay with { Inputs = [default, default] }).IsWellFormed);
     }
 

@@ -19,9 +19,9 @@ public sealed class MishapTests
     static readonly string[] KindsOfFiles =
     [
         "Journal", "Journal's write-ahead log", "Block files", "Packs and segments", "Indexes", "Keys",
-        "Copies of certificates", "State files", "Pieces", "Deal log", "Validator's files", "Backups", "Database",
-        "Temporary copies", "Unpacked files", "Volume's content", "Volume's checkpoint", "Volume's replaced content",
-        "Encrypted copies",
+        "Copies of certificates", "State files", "Pieces", "File of orders", "Deal log", "Validator's files",
+        "Backups", "Database", "Temporary copies", "Unpacked files", "Volume's content", "Volume's checkpoint",
+        "Volume's replaced content", "Encrypted copies",
     ];
 
     /// <summary>Each of these gets a network of its own.</summary>

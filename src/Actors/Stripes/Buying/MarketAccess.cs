@@ -3,6 +3,7 @@ using QuilActors.Actors.Market;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -32,8 +33,7 @@ sealed record JoinedMarket(MarketFile File, IMarketClient Client, Func<AccountKe
 /// <summary>A member's client of the account's market, and the commands that concern it. Thread-safe.</summary>
 sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts ports)
 {
-    public const string HasOtherKey = "the market has a key for this account that these members lack; send it no "
-        + "money, and use the members that rotated the key, or `quil account restore` with the owner's words";
+    public const string HasOtherKey = OrderBook.HasOtherKey;
 
     public static readonly StorageRefused NotJoined = new(StorageRefusal.NotFound,
         "the account has not joined a market; run `quil account join market.json --budget QUIL`");

@@ -178,8 +178,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             ? MarketAdmission.Explain(result)
             : request.Kind == (byte)RequestKind.Split && Profile.FeesAt(head.State) is { CountsCoins: true } fees
                 && request.Fee < fees.Of(request)
-                ? $"from level {ChainLevel.Integrity}, a split also pays for its new coins, and this one needs a fee of "
-                    + $"{fees.Of(request)} units; upgrade a program of version 0.6.0 or older"
+                ? $"from level {ChainLevel.Integrity}, a split also pays for its new coins, and this one needs a "
+                    + $"fee of {fees.Of(request)} units; upgrade a program of version 0.6.0 or older"
             : "the signer cannot pay the fee, or has nothing to claim";
 
     /// <summary>Whether a branch that ends in <paramref name="parent"/> has included a request.</summary>

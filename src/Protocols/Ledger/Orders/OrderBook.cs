@@ -10,6 +10,9 @@ sealed class OrderBook : ICanonical<OrderBook>
 {
     public const int WaitingMax = 256, OpenMax = 1_024, EndedMax = 256;
 
+    public const string HasOtherKey = "the market has a key for this account that these members lack; send it no "
+        + "money, and use the members that rotated the key, or `quil account restore` with the owner's words";
+
     /// <summary>Begins the second format, where the first has the number of orders.</summary>
     const uint SecondFormat = uint.MaxValue;
 
@@ -116,7 +119,7 @@ sealed class OrderBook : ICanonical<OrderBook>
             for (var i = 0; i < orders.Count && requests.Count > 0; i++)
             {
                 if (steps.Length == 0)
-                    orders[i].Fail("the market expects a key for this address that the wallet does not have");
+                    orders[i].Fail(HasOtherKey);
                 else
                     orders[i].OnSigned(steps, orders.Count, i);
             }

@@ -74,6 +74,10 @@ public class SimCatalog : ISimCatalog
             => run.Part(world => new ShardTides(world)).Add(settings, run.Scenario.Horizon));
         AddAsked(ShardsSteady, run => run.Part<ShardTides>().AllAreSteady());
         AddAsked(CoinsAddUp, run => run.Part<CoinPayments>().AddUp());
+        _workloads.Add(WalletPayments.Workload, static (run, settings) => WalletPayments.Of(run).Add(settings));
+        _eventually.Add(WalletPayments.Check, static run => WalletPayments.Of(run).IsAudited);
+        foreach (var name in (string[])[WalletPayments.Killed, WalletPayments.Reverted, WalletPayments.Combined])
+            _sometimes.Add(name, static _ => { });
         DurabilityCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
         _systems.Add(OpenCatalog.System, OpenCatalog.Build);
         OpenCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
@@ -103,6 +107,7 @@ public class SimCatalog : ISimCatalog
         FilesFound => Files,
         ObjectsWhole or NothingLeft => Churn,
         CoinsAddUp => Coins,
+        WalletPayments.Check => WalletPayments.Workload,
         MembersBack => Members,
         ShardsSteady => Shards,
         _ => null,
