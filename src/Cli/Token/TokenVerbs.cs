@@ -7,6 +7,8 @@ namespace QuilActors.Cli.Token;
 sealed class TokenVerbs(
     CliContext context, ParseResult parsed, AdminClient admin, bool isOnMarket, CancellationToken cancel)
 {
+    const int FailuresMax = 60;
+
     TimeSpan PollEvery => TimeSpan.FromMilliseconds(isOnMarket ? 1_000 : 500);
 
     string Where => (isOnMarket ? " --market" : "")
@@ -169,7 +171,7 @@ sealed class TokenVerbs(
 
     async Task<OrderView> FollowAsync(OrderView order, bool untilFinal)
     {
-        var said = "";
+        var (said, failures) = ("", 0);
         while (order.Phase == "Waiting" || (untilFinal && order is { Phase: "Done", IsFinal: false }))
         {
             var progress = order.Phase == "Done"
@@ -181,7 +183,12 @@ sealed class TokenVerbs(
             await Task.Delay(PollEvery, cancel);
             try
             {
-                order = await OrderAsync(order.Id);
+                (order, failures) = (await OrderAsync(order.Id), 0);
+            }
+            catch (CliException e) when (isOnMarket && e.ExitCode is ExitCode.Unavailable or ExitCode.Timeout
+                && ++failures < FailuresMax)
+            {
+                // The node may be restarting, and an error would invite a second payment.
             }
             catch (CliException e)
             {

@@ -51,7 +51,12 @@ sealed class AdminPipeline(
             static one => (one.Route.Method, one.Route.Path), static one => new Endpoint(one.Handle, new(one), null));
         return http => HandleErrorsAsync(http, _ =>
         {
-            var endpoint = endpoints.GetValueOrDefault((http.Request.Method, $"{http.Request.Path}".TrimEnd('/')));
+            var path = $"{http.Request.Path}".TrimEnd('/');
+            var last = path.LastIndexOf('/') + 1;
+            // The only template is an id at the end of a path.
+            if (!endpoints.TryGetValue((http.Request.Method, path), out var endpoint)
+                && endpoints.TryGetValue((http.Request.Method, path[..last] + "{id}"), out endpoint))
+                http.Request.RouteValues["id"] = path[last..];
             http.SetEndpoint(endpoint);
             return CheckCallerAsync(http, endpoint?.RequestDelegate ?? rest);
         });

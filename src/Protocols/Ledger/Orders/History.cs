@@ -96,8 +96,12 @@ sealed class History
     {
         var owner = view.Funds.Owner;
         var settled = steps.Where(static step => step.IsSettled).ToList();
+        // A reverted coin is made again in another frame, so the frame of a step's input may be outdated.
+        var awaited = steps.Except(settled).SelectMany(static step => step.Effect.Outputs)
+            .Select(static coin => coin.Id).ToHashSet();
         var held = view.Funds.Coins.Concat(steps.SelectMany(SpentBy))
-            .Where(coin => coin.Amount > 0 && (view.IsFinal || coin.OriginFrame <= view.FinalUpTo))
+            .Where(coin => (view.IsFinal || coin.OriginFrame <= view.FinalUpTo) && !awaited.Contains(coin.Id))
+            .Concat(settled.SelectMany(SpentBy)).Where(static coin => coin.Amount > 0)
             .DistinctBy(static coin => coin.Id).ToDictionary(static coin => coin.Id);
         foreach (var step in settled)
         {
@@ -116,7 +120,7 @@ sealed class History
             foreach (var coin in frame)
                 Own(coin, isClaim ? HistoryKind.Claimed : HistoryKind.Received, now);
         }
-        var isExplained = !view.Funds.IsPartial && !view.IsBehind && Reconcile(view, steps, held, now);
+        var isExplained = !view.Funds.IsPartial && !view.IsBehind && Reconcile(view, steps, now);
         foreach (var coin in settled.SelectMany(SpentBy))
             _coins.Remove(coin.Id);
         if (_coins.Count > CoinsMax)
@@ -155,9 +159,10 @@ sealed class History
 
     /// <summary>Accounts for the coins that are gone, and for the growth of the escrow. A node may move a coin there
     /// before the wallet has seen it.</summary>
-    bool Reconcile(BranchView view, IReadOnlyList<OrderStep> steps, Dictionary<Bytes32, Coin> held, Instant now)
+    bool Reconcile(BranchView view, IReadOnlyList<OrderStep> steps, Instant now)
     {
-        var gone = _coins.Where(pair => !held.ContainsKey(pair.Key)).ToDictionary();
+        var known = view.Funds.Coins.Concat(steps.SelectMany(SpentBy)).Select(static coin => coin.Id).ToHashSet();
+        var gone = _coins.Where(pair => !known.Contains(pair.Key)).ToDictionary();
         var undecided = steps.Where(static step => step.IsInFlight).SelectMany(static step => step.Effect.Inputs)
             .Count(coin => gone.Remove(coin.Id));
         var units = gone.Values.Aggregate(UInt128.Zero, static (sum, amount) => sum + amount);
