@@ -91,7 +91,9 @@ public sealed class WalletTests
         var payer = world.Nodes[0];
         var wallet = WalletOf(world, payer);
         Assert.True(world.Run(60, () => payer.Status().Finality is { Final.Number: >= 32 }));
-        AwaitFinal(world, wallet, Do(world, wallet, new ClaimOrder()).Id);
+        // A payment waits for the claim before it.
+        Ask<OrderState>(world, wallet, new ClaimOrder());
+        AwaitFinal(world, wallet, Do(world, wallet, new PayOrder(payer.Identity.Address, 1)).Id);
 
         var (first, orders) = (payer.Head, Pay(from: 1));
         Assert.All(orders, order => Assert.InRange(AwaitFinal(world, wallet, order.Id).Frame, first, first + 12));
@@ -102,7 +104,7 @@ public sealed class WalletTests
         wallet = WalletOf(world, payer);
         Assert.All(orders, order => AwaitFinal(world, wallet, order.Id));
         Assert.Equal(Enumerable.Range(1, 20), CoinsOf(payer, Bytes32.Zero).Select(static units => (int)units));
-        Assert.Equal(["Claimed", .. Enumerable.Repeat("Sent", 20)],
+        Assert.Equal(["Claimed", .. Enumerable.Repeat("Sent", 21)],
             Ask<WalletRead>(world, wallet, new GetWallet()).Book.History.Entries.Select(static one => $"{one.Kind}"));
 
         OrderState[] Pay(int from) => [.. Enumerable.Range(from, 10)

@@ -60,7 +60,8 @@ sealed class OrderPlanner(BranchView view, IReadOnlyList<OrderStep> steps)
             .Aggregate(UInt128.Zero, static (sum, one) => sum + one.Units);
         if (order.Goal!.Quote(free) is not null)
             return free.Next(order.Goal.To, order.Units, others);
-        return Lacks(order, free.Shortage(order.Goal), mayArrive: order.Units <= most);
+        return Lacks(order, free.Shortage(order.Goal),
+            mayArrive: order.Units <= most || InFlight.Any(static step => step.Kind == RequestKind.MintClaim));
     }
 
     IReadOnlyList<PricedRequest> Everything(TrackedOrder order, Funds free)
