@@ -70,13 +70,14 @@ class Windows:
             return subprocess.Popen([*self.command, *words], cwd=self.project, env=self.variables,
                                     stdin=subprocess.PIPE, stdout=file, stderr=file)
 
-    def quil(self, *words: str, typed: str = "", code: int = 0, prints: str = "") -> None:
+    def quil(self, *words: str, typed: str = "", code: int = 0, prints: str = "") -> str:
         output = self.drive / "output.txt"
         process = self.start(output, *words)
         process.communicate(typed.encode(), PATIENCE)
         print(text := output.read_text("utf-8"), end="", flush=True)
         require(process.returncode == code, f"the exit code is {process.returncode} instead of {code}")
         require(prints in text, f"the output lacks '{prints}'")
+        return text.replace("\r\n", "\n")
 
     def shut_down(self) -> None:
         """Ends only the processes of this prefix."""
@@ -161,6 +162,20 @@ def deploy_built(windows: Windows) -> None:
     visit("xxx built")
 
 
+def use_wallet(windows: Windows, network: Network) -> None:
+    """The wallet is a light client, so this also runs the peer protocol and the check of a delay proof."""
+    network.quil("market", "open", "--bond", "100/TiB")
+    windows.save("market.json", network.quil("market", "file"))
+    windows.quil("wallet", "new", "--market", "market.json")
+    windows.save("words.txt", windows.quil("wallet", "phrase", "--quiet"))
+    network.quil("token", "claim", "--wait")
+    network.quil("token", "transfer", windows.quil("wallet", "address").strip(), "3", "--wait")
+    wait_for("the coin", lambda: "3.0000 QUIL" in windows.quil("wallet", "balance"))
+    windows.quil("wallet", "send", "7" * 64, "1", prints="final")
+    windows.quil("wallet", "restore", "--market", "market.json", "--phrase-file", "words.txt", "--name", "copy")
+    windows.quil("wallet", "history", "--name", "copy", prints="2.0000 QUIL")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("release", nargs="?", type=Path, help="the folder of eng/release.sh; by default it is built")
@@ -179,6 +194,7 @@ def main() -> None:
                 log_in(windows, network)
                 for part in (deploy_pulled, follow_log, copy_files, ask_credential_helper, deploy_built):
                     part(windows)
+                use_wallet(windows, network)
         finally:
             windows.shut_down()
     say("PASSED")

@@ -36,8 +36,10 @@ using QuilActors.Cli.Token;
 using QuilActors.Cli.Up;
 using QuilActors.Cli.Upgrade;
 using QuilActors.Cli.Vdf;
+using QuilActors.Cli.Wallet;
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
+using QuilActors.Host.Wallets;
 
 namespace QuilActors.Cli;
 
@@ -103,6 +105,11 @@ static class CommandTree
             Report(context, parsed, new CliException(exit, e.Fault.ToString(), e.Message, e.Hint));
             return exit;
         }
+        catch (MarketUnavailableException e)
+        {
+            Report(context, parsed, new CliException(ExitCode.Unavailable, "Unavailable", e.Message, e.Hint));
+            return ExitCode.Unavailable;
+        }
         catch (OperationCanceledException)
         {
             return ExitCode.Interrupted;
@@ -147,7 +154,7 @@ static class CommandTree
             ("storage", [new StorageVerbs(context).Build(), HolderCommand.Build(context), QuotaCommand.Build(context)]),
             ("market", [
                 MarketCommand.Build(context), ValidatorCommand.Build(context), EarnCommand.Build(context),
-                TokenCommand.Build(context)]),
+                TokenCommand.Build(context), new WalletCommand(context).Build()]),
             ("messaging", [
                 chat.Build(), KeyCommand.Build(context),
                 MixCommand.Build(context, chat.Send(Protocols.Comms.Route.Mix))]),
@@ -175,8 +182,8 @@ static class CommandTree
 
     static RootCommand WithPassphrase(CliContext context, RootCommand root)
     {
-        foreach (var command in root.Subcommands.Where(
-            static one => one.Name is "up" or "run" or "init" or "env" or "account" or "backup" or "encryption"))
+        foreach (var command in root.Subcommands.Where(static one
+            => one.Name is "up" or "run" or "init" or "env" or "account" or "backup" or "encryption" or "wallet"))
             Array.ForEach(context.Options.Passphrase.All, command.Add);
         return root;
     }

@@ -78,6 +78,7 @@ static class HolderNode
         {
             Founders = settings.Holder is { Account: null, MarketFile: null }
                 ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],
+            Payouts = new PayoutFile(settings.Node.Data),
             Sale = accounts is null ? null : SaleSetup.Of(settings, accounts, Addresses),
         };
         await using var ledger = ports.Sale is { Market: var market }
@@ -99,9 +100,18 @@ static class HolderNode
                 system.ActorOf(ValidatorActor.Props(identity, ports.Sale, ledger, holder), "validator"));
             var payer = MarketWalletActor.Start(system, new OrderFile(Path.Combine(settings.Node.Data, OrderFile.Name)),
                 () => WalletAsync(holder, identity));
+            var payTo = ports.Sale is { } sale && SaleSetup.PayTo(settings, sale.Market, identity.Address) is { } to
+                ? system.ActorOf(PayToActor.Props(
+                    new(to, sale.Market.Genesis, holder, payer, () => WalletAsync(holder, identity))), "pay-to")
+                : null;
             await ServeAdminAsync(settings, system, validator, payer, async question =>
             {
                 var view = await Asking.Ask<HolderProcessView>(holder, question, ViewTimeout);
+                if (payTo is not null && view.Market is { } sold)
+                {
+                    var report = await Asking.Ask<PayToView>(payTo, new GetPayTo(), ViewTimeout);
+                    view = view with { Market = sold with { PayTo = report } };
+                }
                 string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
                 return view with { Problem = view.Problem ?? relay.Problem ?? noCores, Addresses = addresses };
             }, () => WalletAsync(holder, identity), stop);

@@ -6,10 +6,12 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Pieces;
 
 namespace QuilActors.Host;
@@ -60,6 +62,14 @@ static class SaleSetup
                 profile.Tickets, VdfLink.Profile(profile), VdfSetup.Arithmetics(settings.Vdf),
                 NativePriority.RunLowered));
     }
+
+    /// <summary>The address of <c>quil.holder.pay-to</c>; null without one.</summary>
+    /// <exception cref="SetupException">It is of another chain, or the holder's own.</exception>
+    public static Bytes32? PayTo(NodeSettings settings, MarketFile market, Bytes32 own)
+        => settings.Holder.PayTo is not { } text ? null
+            : CoinAddress.TryParse(text, market.Genesis.Chain, out var to, out var fault) && to != own ? to
+            : throw new SetupException($"quil.holder.pay-to: {fault ?? "this is the holder's own address"}",
+                "set it to the output of `quil wallet address`");
 
     /// <summary>The addresses that the market's users dial and its chain has room for, direct ones first.</summary>
     public static IReadOnlyList<string> Publishable(MarketFile market, IEnumerable<Multiaddr> addresses) => [..

@@ -258,10 +258,10 @@ sealed class MarketClient(
     {
         var trusted = Trust.Checkpoint;
         if (trusted is not null)
-            query = query with { Validators = query.Validators ?? [] };
+            query = query.WithSeats();
         var response = await link(node, MarketWire.Encode(query), timeout);
         if (query.Validators is null && response.Value is [(byte)MarketReply.Opened, ..])
-            return await AskAsync(node, query with { Validators = [] }, timeout, floor);
+            return await AskAsync(node, query.WithSeats(), timeout, floor);
         if (query.Coins is not null && response.Value is [(byte)MarketReply.Refused, ..])
         {
             // The node is of version 0.6.0 or older, and the next one may be newer.

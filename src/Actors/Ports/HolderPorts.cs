@@ -33,6 +33,9 @@ sealed record HolderPorts(IHolderDisk Disk)
     /// <summary>If set, it serves the accounts of a market, and does not use <see cref="Disk"/>.</summary>
     public HolderSale? Sale { get; init; }
 
+    /// <summary>Null keeps the history of payouts in memory only.</summary>
+    public IPayoutStore? Payouts { get; init; }
+
     /// <summary>The genesis, if this node is also a member.</summary>
     public Genesis? MemberOf { get; init; }
 
@@ -65,6 +68,16 @@ sealed record HolderSale(
 /// <summary>How a holder makes tickets on a market with a fair launch.</summary>
 /// <param name="Worker">Of one core, which computes each <see cref="TicketTry"/>.</param>
 sealed record HolderTickets(TicketGoal Goal, int Cores, Props Worker);
+
+/// <summary>Where a holder keeps its encoded <see cref="PayoutLog"/>.</summary>
+interface IPayoutStore
+{
+    /// <returns>Null if there is none, and no bytes if it cannot be read.</returns>
+    byte[]? Load();
+
+    /// <returns>Why it could not be stored; null if it was.</returns>
+    string? Save(byte[] bytes);
+}
 
 /// <summary>Where a holder keeps the checkpoint of a market with open consensus.</summary>
 interface ICheckpointStore

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using QuilActors.Cli.Node;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -29,11 +28,7 @@ static class AccountCommand
         return Verb.Plain("phrase", "Print the 24 words that restore an account without an owner", (parsed, _) =>
         {
             var key = parsed.GetValue(isNew) ? NewPhrase.Create() : ReadClusterKey(context, parsed, config);
-            if (context.Printer(parsed) is { IsTable: false } printer)
-                printer.Document(new JsonObject { ["phrase"] = string.Join(' ', RecoveryPhrase.Encode(key)) });
-            else
-                context.Print(RecoveryPhrase.Table(key));
-            context.Say(parsed, parsed.GetValue(isNew)
+            PhraseOutput.Print(context, parsed, key, parsed.GetValue(isNew)
                 ? "These words become the owner's when you give them to `quil account rotate`. Keep them offline."
                 : "Anyone with these words can read and delete all of the account's data.\n"
                     + "Keep them offline, with the holder addresses from `quil account status`.");

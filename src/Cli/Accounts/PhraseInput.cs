@@ -5,6 +5,9 @@ static class PhraseInput
 {
     const int BytesMax = 16 << 10;
 
+    public static Option<string?> FileOption() => new("--phrase-file")
+    { Description = "read the words from a file instead of the terminal or standard input", HelpName = "file" };
+
     /// <summary>Replaces the usual error for unmatched tokens, which would repeat the words.</summary>
     public static void RequireNoArguments(ParseResult parsed, string hint)
     {
@@ -29,7 +32,7 @@ static class PhraseInput
         catch (FormatException e)
         {
             throw new CliException(ExitCode.Usage, "BadPhrase", e.Message,
-                "give the words from `quil account rotate` or `phrase`; the first four letters of each are enough");
+                "give the 24 words as they were shown to you; the first four letters of each are enough");
         }
     }
 

@@ -26,8 +26,9 @@ static partial class RecoveryPhrase
     [GeneratedRegex(@"(?:(?<![0-9])(?<number>[0-9]{1,2})[^\p{L}0-9\n]{0,16})?(?<word>\p{L}+)")]
     private static partial Regex Token();
 
-    /// <summary>A caption such as "My phrase:", or a comment line.</summary>
-    [GeneratedRegex(@"^[^\n:]*\p{L}[^\p{L}0-9\n:]*:|^#+ *\p{L}.*", RegexOptions.Multiline)]
+    /// <summary>A caption such as "My phrase:", a comment line, or the line of a wallet's address.</summary>
+    [GeneratedRegex(@"^(?:address\W+)?quil1\w{58,}|^[^\n:]*\p{L}[^\p{L}0-9\n:]*:|^#+ *\p{L}.*",
+        RegexOptions.Multiline)]
     private static partial Regex Caption();
 
     /// <summary>The numbered words, on several lines.</summary>

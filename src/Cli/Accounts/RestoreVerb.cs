@@ -16,8 +16,7 @@ static class RestoreVerb
         { Description = "the address of any holder; repeat it for holders that have moved", HelpName = "address" };
         var market = new Option<string>("--market")
         { Description = "find the holders by their deals on this market; a path or URL", HelpName = "market.json" };
-        var file = new Option<string>("--phrase-file")
-        { Description = "read the words from a file instead of the terminal or standard input", HelpName = "file" };
+        var file = PhraseInput.FileOption();
         var dryRun = new Option<bool>("--dry-run")
         { Description = "only check that the account can be restored; changes nothing" };
         var force = new Option<bool>("--force")
@@ -43,11 +42,24 @@ static class RestoreVerb
             var request = new RestoreRequest(key, addresses)
             { Force = parsed.GetValue(force), Market = joined, Point = parsed.GetValue(point) };
             var line = new ProgressLine(context, parsed);
-            return parsed.GetValue(list)
-                ? List(context.Printer(parsed),
-                    await RunAsync(request, line, one => RestoreHost.ListAsync(one, cancel)))
-                : Report(context, parsed, home,
-                    await RunAsync(request, line, one => RestoreHost.RunAsync(one, home, cancel)));
+            try
+            {
+                return parsed.GetValue(list)
+                    ? List(context.Printer(parsed),
+                        await RunAsync(request, line, one => RestoreHost.ListAsync(one, cancel)))
+                    : Report(context, parsed, home,
+                        await RunAsync(request, line, one => RestoreHost.RunAsync(one, home, cancel)));
+            }
+            catch (RecoveryException e) when (e.HasNoDeals && !parsed.GetValue(list) && request.Point is null)
+            {
+                var source = MarketSource.Resolve(parsed.GetValue(market)!);
+                return await MoneyVerbs.RestoreAccountAsync(context, parsed, key, (joined!, source), home, cancel);
+            }
+            catch (RecoveryException e)
+            {
+                throw ErrorOf(joined is null ? e : new RecoveryException(
+                    e.Fault, e.Message, $"{e.Hint}; `quil wallet restore --market FILE` restores only the money"));
+            }
         }, holders, market, file, point, list, dryRun, force);
         // The usual error would repeat the words.
         verb.TreatUnmatchedTokensAsErrors = false;
@@ -101,10 +113,6 @@ static class RestoreVerb
                     () => $"{ProgressLine.Bar(done, total)} {Units.Bytes(done)} of {Units.Bytes(total)} of metadata"),
             });
         }
-        catch (RecoveryException e)
-        {
-            throw ErrorOf(e);
-        }
         finally
         {
             line.Clear();
@@ -136,4 +144,5 @@ static class RestoreVerb
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(RestoreReport))]
+[JsonSerializable(typeof(MoneyReport))]
 sealed partial class RestoreJson : JsonSerializerContext;

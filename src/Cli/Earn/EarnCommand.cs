@@ -53,8 +53,8 @@ static partial class EarnCommand
     static Command History(CliContext context)
     {
         var since = DurationOption.Create(
-            "--since", "how far back [default: 1h]", TimeSpan.Zero, TimeSpan.FromDays(Since.Most));
-        return JournalCommand.On(context, "history", "Earnings frame by frame",
+            "--since", "how far back [default: 1h; at a holder: all]", TimeSpan.Zero, TimeSpan.FromDays(Since.Most));
+        var verb = JournalCommand.On(context, "history", "Earnings frame by frame; at a holder, each payout",
             async (parsed, journal, print, cancel) =>
         {
             print.List(
@@ -70,5 +70,6 @@ static partial class EarnCommand
                 new("REASON", e => e.Reason ?? ""));
             return ExitCode.Ok;
         }, since);
+        return HolderPayouts.AddTo(verb, context, since);
     }
 }

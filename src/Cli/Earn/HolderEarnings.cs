@@ -31,6 +31,7 @@ static class HolderEarnings
             ("jobs", Units.FineQuil(view.WorkUnits)),
             ("emission", Units.FineQuil(view.EmissionUnits)),
             .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.FineQuil(part.Pay.Units))),
+            ("tickets", Units.FineQuil(view.TicketUnits)),
             ("to claim", Units.FineQuil(view.AvailableUnits)),
             ("to redeem", Units.FineQuil(view.UnredeemedUnits)),
             ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
@@ -46,6 +47,7 @@ static class HolderEarnings
             Line("+ reads", view.ReadUnits),
             Line("+ jobs", view.WorkUnits),
             Line("+ emission", view.EmissionUnits),
+            Line("+ tickets", view.TicketUnits),
             Line("- fees", view.FeeUnits),
             Line("- claimed", view.ClaimedUnits),
             Line("- bond", view.BondUnits),
@@ -107,7 +109,9 @@ static class HolderEarnings
             yield return ("penalty", $"{burned} units; the burned part counts as fees, and the reporter's as claimed");
     }
 
-    static async Task<HolderProcessView?> FindAsync(CliContext context, ParseResult parsed, CancellationToken cancel)
+    /// <returns>Null unless the chosen node is a running holder.</returns>
+    public static async Task<HolderProcessView?> FindAsync(
+        CliContext context, ParseResult parsed, CancellationToken cancel)
     {
         try
         {

@@ -11,6 +11,7 @@ static class HolderCommand
         "holder", "Store pieces for an account without being able to read them",
         new HolderInitCommand(context).Build(),
         Show(context, "status", "Show a running holder's pieces, space, offer and deals", HolderReport.Print),
+        HolderWords.BuildPhrase(context),
         Leave(context),
         AcceptDisk(context),
         Order(context, "prune", HolderRoutes.Prune,

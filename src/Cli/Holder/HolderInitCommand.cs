@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using QuilActors.Cli.Token;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -42,13 +43,15 @@ sealed class HolderInitCommand(CliContext context)
         HelpName = "multiaddr",
     };
     readonly Option<long?> _size = SizeOption.Create("--size", "the most to store, such as 2TiB; default: no limit");
+    readonly Option<string?> _payTo = Text("--pay-to", "address", "send its earnings to this wallet once a period");
+    readonly HolderWords _words = new(context);
 
     public Command Build() => Verb.Plain("init", "Create a holder's key and settings", async (parsed, cancel) =>
     {
-        Run(parsed, await ReadMarketAsync(parsed, cancel));
+        Run(parsed, await ReadMarketAsync(parsed, cancel), await _words.ReadAsync(parsed, cancel));
         return ExitCode.Ok;
-    }, _genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce, _relays,
-        _name, _data, _tickets.Goal, _tickets.Cores);
+    }, [_genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce,
+        _relays, _name, _data, _tickets.Goal, _tickets.Cores, _payTo, .. _words.Options]);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -58,7 +61,7 @@ sealed class HolderInitCommand(CliContext context)
         var size => size,
     };
 
-    void Run(ParseResult parsed, MarketFile? market)
+    void Run(ParseResult parsed, MarketFile? market, byte[]? restored)
     {
         var files = FilesOf(parsed, market);
         var config = files.Layout.ConfigFile;
@@ -73,7 +76,8 @@ sealed class HolderInitCommand(CliContext context)
         var expiry = ExpiryOf(market);
         if (expiry is not null && !(File.Exists(config) && File.Exists(copy)))
             throw new CliException(ExitCode.Failed, "MarketFileExpired", expiry, NeedsFile);
-        files.Write();
+        var isNew = restored is null && !File.Exists(files.Layout.KeyFile);
+        files.Write(restored);
         // A holder that has run may have a newer checkpoint, so a script can repeat this command before each start.
         if (expiry is not null)
             context.Complain($"warning: {expiry}, so the holder keeps its own; {NeedsFile}");
@@ -81,6 +85,8 @@ sealed class HolderInitCommand(CliContext context)
             SettingsFile.Write(copy, network);
         if (market is not null && expiry is null)
             ExplainOffer(parsed, files, market);
+        if (market is not null && restored is null)
+            _words.Show(parsed, files, isNew);
         if (files.IsListening && IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
             context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
         context.Print($"quil run --config {ShellWord.Quote(config)}");
@@ -101,11 +107,8 @@ sealed class HolderInitCommand(CliContext context)
     {
         if (network is null || !File.Exists(copy))
             return false;
-        if (market is null)
-            return !File.ReadAllBytes(copy).SequenceEqual(network);
-        var kept = MarketSetup.Read(copy).Genesis;
-        var dropsRecovery = kept.Recovery is not null && market.Genesis.Recovery is null;
-        return dropsRecovery || kept.FirstSelector() != market.Genesis.FirstSelector();
+        return market is null ? !File.ReadAllBytes(copy).SequenceEqual(network)
+            : !market.Continues(MarketSetup.Read(copy));
     }
 
     async Task<MarketFile?> ReadMarketAsync(ParseResult parsed, CancellationToken cancel)
@@ -127,7 +130,6 @@ sealed class HolderInitCommand(CliContext context)
             ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)), market.Genesis.Chain);
         context.Say(parsed, TicketOptions.Explain(files, market)
             ?? $"once it runs, `quil holder status` shows the bond to send to {address}");
-        context.Say(parsed, $"back up {files.Layout.KeyFile}: it owns the bond and the earnings");
         var rule = OfferAddresses.Of(market);
         foreach (var ignored in files.Announce.Concat(files.Relays).Where(one => !rule.Accepts(one)))
             context.Complain($"warning: this market's accounts do not dial {ignored}; use a public IP address");
@@ -152,6 +154,7 @@ sealed class HolderInitCommand(CliContext context)
             Cores = CoresOf(parsed, market),
             FuelPrice = FuelPriceOf(parsed),
             Tickets = _tickets.Read(parsed, market),
+            PayTo = PayToOf(parsed, market),
             Peers = peers,
             Relays = relays,
             IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,
@@ -174,6 +177,10 @@ sealed class HolderInitCommand(CliContext context)
         : HolderSettings.ParsePrice(text)
             ?? throw Usage($"--fuel-price '{text}' is not a price", $"write {HolderSettings.FuelPriceRule}");
 
+    string? PayToOf(ParseResult parsed, MarketFile? market) => parsed.GetValue(_payTo) is not { } text ? null
+        : market is null ? throw Usage("--pay-to needs --market", "a wallet is on a market")
+        : CoinAddress.Format(AddressInput.Parse(text, market.Genesis.Chain), market.Genesis.Chain);
+
     Multiaddr[] RelaysOf(ParseResult parsed) => [.. (parsed.GetValue(_relays) ?? [])
         .SelectMany(static list => list.Split(','))
         .Select(static text => RelayReader.TryReadAddress(text, out var relay) ? relay
@@ -183,7 +190,7 @@ sealed class HolderInitCommand(CliContext context)
     {
         var name = (parsed.GetValue(_name) ?? parsed.GetValue(context.Options.Node) ?? "h1").Trim();
         return name.Length is > 0 and <= 32 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
-            && name is not ("keys" or ['n', >= '1' and <= '9']) ? name
+            && name is not ("keys" or "wallets" or ['n', >= '1' and <= '9']) ? name
             : throw Usage($"'{name}' cannot name a holder",
                 "use up to 32 letters, digits, dashes or underscores, and not a member's name such as n1");
     }

@@ -80,6 +80,10 @@ static class HolderReport
             yield return ("earned", $"{Units.Quil(market.EarnedUnits)} by frame {market.Frame}");
         if (market.Deals.Sum(static deal => deal.RetainedBytes) is > 0 and var retained)
             yield return ("retained", $"{Units.Bytes(retained)} of dropped pieces, until their last proof");
+        if (market.NoDeals is { } why)
+            yield return ("no deals", why.Text);
+        if (market.PayTo is { } payTo)
+            yield return ("pays to", $"{payTo.ChainAddress}; {payTo.Report}");
         if (market.Validator is { } validator)
             yield return ("validator", $"{validator.State}; see `quil validator status`");
         if (market.Problem is { } problem)

@@ -16,6 +16,13 @@ static class LocalCommands
             return;
         if (!context.IsOnLinux)
             ExplainLinux(context, name, words);
+        var target = parsed.GetValue(context.Options.Endpoint) ?? parsed.GetValue(context.Options.Node)
+            ?? parsed.GetValue(context.Options.Context);
+        if (words is ["wallet", _] && target is [_, ..] and not ContextFile.Local)
+        {
+            throw new CliException(ExitCode.Usage, "Usage", $"`{name}` needs no node, so it cannot be sent to one",
+                "leave out --endpoint, --node and --context; --name chooses a wallet");
+        }
         var isSetup = words is ["up" or "init"] or ["holder", "init"] or ["server", "init" or "join"];
         var reason = isSetup ? "sets up nodes on this machine" : ReasonOf(words);
         if (parsed.GetValue(context.Options.Endpoint) is [_, ..] && !HandlesEndpoint(words)
@@ -62,7 +69,7 @@ static class LocalCommands
     static string? ReasonOf(string[] words) => words switch
     {
         ["stop"] or ["lab", _] => "controls the processes of `quil up`",
-        ["env"] or ["account", "phrase"] => "prints a key that the admin API never sends",
+        ["env"] or ["account" or "holder", "phrase"] => "prints a key that the admin API never sends",
         ["encryption", _] => "works on a node's files",
         ["doctor"] => "examines a node's machine and files",
         ["backup", "create" or "restore"] or ["account", "restore"] or ["shard", "replace" or "recover"]

@@ -16,8 +16,8 @@ static class MarketSource
 
     public static async Task<MarketFile> ReadAsync(string source, CancellationToken cancel)
     {
-        if (!source.Contains("://", StringComparison.Ordinal))
-            return MarketSetup.Read(Path.GetFullPath(HomePath.Expand(source, Directory.GetCurrentDirectory())));
+        if (!IsUrl(source))
+            return MarketSetup.Read(Resolve(source));
         var url = RequireSecure(Uri.TryCreate(source.Trim(), UriKind.Absolute, out var parsed) ? parsed : null);
         // The rest of a URL may contain a password or a signature.
         var name = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
@@ -32,6 +32,13 @@ static class MarketSource
                 "check that the URL names the file itself, or download it and give its path");
         }
     }
+
+    /// <summary>The same source for a later command, which may run in another folder.</summary>
+    public static string Resolve(string source) => IsUrl(source) ? source.Trim()
+        : source.Length > 0 ? Path.GetFullPath(HomePath.Expand(source, Directory.GetCurrentDirectory()))
+        : throw new CliException(ExitCode.Usage, "Usage", "the market's file has no name", "give its path or URL");
+
+    static bool IsUrl(string source) => source.Contains("://", StringComparison.Ordinal);
 
     static async Task<string> DownloadAsync(Uri url, CancellationToken cancel)
     {

@@ -36,6 +36,10 @@ sealed class PassphraseOptions(string name)
         };
     }
 
+    /// <summary>Whether an option or a variable names a passphrase.</summary>
+    public bool IsGiven(CliContext context, ParseResult parsed)
+        => (parsed.GetValue(_file) ?? parsed.GetValue(_command) ?? VariableIn(context)) is not null;
+
     /// <summary>The name of the variable that is set; null for none.</summary>
     public string? VariableIn(CliContext context) => Array.Find(
         [_variable, _variable + "_FILE", _variable + "_COMMAND"], one => context.Environment(one) is [_, ..]);

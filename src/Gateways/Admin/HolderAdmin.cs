@@ -16,6 +16,8 @@ sealed class HolderAdmin(
     Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet,
     ValidatorAccess? validator = null)
 {
+    readonly OfferSurveyor _surveyor = new(TimeProvider.System);
+
     public MarketPayer? Payer { get; init; }
 
     public IReadOnlyList<AdminHandler> Handlers =>
@@ -24,7 +26,9 @@ sealed class HolderAdmin(
         ProbeRoutes.Ready.HandleRaw(http => ProbeAsync(http, static _ => null)),
         ProbeRoutes.Health.HandleRaw(http => ProbeAsync(http, HolderHealth.ProblemOf)),
         ProbeRoutes.Metrics.HandleRaw(MetricsAsync),
-        HolderRoutes.GetStatus.Handle(_ => StatusAsync(leave: null)),
+        HolderRoutes.GetStatus.Handle(async _ => await _surveyor.ExplainAsync(
+            await StatusAsync(leave: null), async () => (await WalletAsync()).Client)),
+        HolderRoutes.ListPayouts.Handle(PayoutsAsync),
         HolderRoutes.Leave.Handle(_ => StatusAsync(leave: true)),
         HolderRoutes.Stay.Handle(_ => StatusAsync(leave: false)),
         HolderRoutes.Prune.Handle(http => OrderAsync(http, TrashOrder.Prune)),
@@ -50,6 +54,16 @@ sealed class HolderAdmin(
                 "run `quil storage drain NAME` at a member");
         }
         return view;
+    }
+
+    async Task<PayoutsView> PayoutsAsync(HttpContext http)
+    {
+        var span = TimeSpan.MaxValue;
+        if (http.OptionalText(HolderRoutes.Since) is { } text && !Since.TryParse(text, out span))
+            throw AdminException.BadRequest("since must be a number followed by s, m, h or d, such as 30d");
+        var all = (await ViewAsync(new GetHolderView(Refreshes: true) { WithPayouts = true })).Payouts!;
+        var now = new Protocols.Wire.Instant(TimeProvider.System.GetUtcNow().UtcTicks);
+        return all with { Items = [.. all.Items.Where(one => now - one.Time <= span)] };
     }
 
     async Task<HolderProcessView> OrderAsync(HttpContext http, TrashOrder order)

@@ -14,8 +14,11 @@ static class PeerClient
     /// <param name="run">Gets the actor system and its /user/net.</param>
     public static async Task<T> RunAsync<T>(string name, NodeIdentity self, Func<ActorSystem, IActorRef, Task<T>> run)
     {
-        await using var transport = new TcpTransport(
-            new ConnectionIdentity(self.PublicKey.ToArray(), self.Seed.Span, RandomNumberGenerator.GetBytes(32)),
+        var (key, fresh) = (self.PublicKey.ToArray(), RandomNumberGenerator.GetBytes(32));
+        // On macOS and Windows, TLS with a client certificate needs the system's key store.
+        await using var transport = new TcpTransport(OperatingSystem.IsLinux()
+                ? new ConnectionIdentity(key, self.Seed.Span, fresh)
+                : ConnectionIdentity.ForNoise(key, self.Seed.Span, fresh),
             TimeProvider.System, new TcpSettings());
         var system = NodeSystem.Create(name, new EventStoresSetup(null, null));
         try

@@ -41,6 +41,9 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     public TicketSettings Tickets { get; init; }
 
+    /// <summary>A valid address, whose chain is not checked yet.</summary>
+    public string? PayTo { get; init; }
+
     /// <summary>Converts QUIL to units, rounding up; null if the text breaks <see cref="PriceRule"/>.</summary>
     public static ulong? ParsePrice(string? text)
         => decimal.TryParse(text?.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
@@ -60,10 +63,21 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
             c.Reject("must be the account's public key, 64 hex digits", "account");
         else if (text is not null && !settings.IsStandalone)
             c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
-        settings = settings.WithMarket(c).WithReadPrice(c).WithCores(c);
+        settings = settings.WithMarket(c).WithPayTo(c).WithReadPrice(c).WithCores(c);
         settings = settings with { Tickets = TicketSettings.Read(c, settings.MarketFile is not null) };
         c.Done();
         return settings;
+    }
+
+    HolderSettings WithPayTo(HoconReader c)
+    {
+        if (c.TextOrNull("pay-to") is not { } text)
+            return this;
+        if (!CoinAddress.TryParse(text, out _, out var fault))
+            c.Reject($"must be an address from `quil wallet address`: {fault}", "pay-to");
+        else if (MarketFile is null)
+            c.Reject("needs a market-file, because a wallet is on a market", "pay-to");
+        return this with { PayTo = text };
     }
 
     HolderSettings WithReadPrice(HoconReader c)

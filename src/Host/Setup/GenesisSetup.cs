@@ -65,16 +65,21 @@ public static class GenesisSetup
             var known = Read(path, profile);
             return known.MemberKeys.All(keys.Contains) ? known : throw OtherNodes(path, known.MemberKeys.Count);
         }
-        profile ??= ConsensusProfile.Devnet;
+        var genesis = Create(keys, profile ?? ConsensusProfile.Devnet);
+        SettingsFile.Write(path, Encoding.UTF8.GetBytes(GenesisFile.ToJson(genesis)));
+        return genesis;
+    }
+
+    /// <param name="keys">Ascending.</param>
+    internal static Genesis Create(Bytes32[] keys, ConsensusProfile profile)
+    {
         if (!profile.Secure)
             profile = profile.WithVdf(VdfProfile.Test256, DevnetSquarings, DevnetSquarings);
         var seed = RandomNumberGenerator.GetBytes(32);
-        var genesis = new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
+        return new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), seed, Vocabulary.App,
             DevnetShardBits, keys)
         { Level = ChainLevel.Highest };
-        SettingsFile.Write(path, Encoding.UTF8.GetBytes(GenesisFile.ToJson(genesis)));
-        return genesis;
     }
 
     /// <param name="profile">Null for any.</param>

@@ -46,6 +46,9 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     public TicketSettings Tickets { get; init; }
 
+    /// <summary>The address to which it sends its earnings.</summary>
+    public string? PayTo { get; init; }
+
     /// <summary>Whether it follows the chain before it is drawn, if it validates.</summary>
     public bool FollowsAlways { get; init; }
 
@@ -71,7 +74,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
                 announce = [{{string.Join(", ", Announce.Select(Quote))}}]
                 bootstrap = [{{string.Join(", ", Peers.Select(Quote))}}] }
           admin { listen = "127.0.0.1:{{Layout.AdminPort}}", socket = "./quil.sock", token-file = "./admin.token" }
-        }{{(FollowsAlways ? "\nquil.validator.follow-always = on" : "")}}
+        }{{PayToLine}}{{(FollowsAlways ? "\nquil.validator.follow-always = on" : "")}}
 
         """;
 
@@ -88,6 +91,8 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     string ReadPriceField => ReadPrice == 0 ? ""
         : string.Create(CultureInfo.InvariantCulture, $", read-price = {(decimal)ReadPrice / Emission.UnitsPerQuil}");
+
+    string PayToLine => PayTo is null ? "" : $"\nquil.holder.pay-to = {Quote(PayTo)}";
 
     string CoresField => Cores == 0 ? "" : $", cores = {Cores}";
 
@@ -109,17 +114,27 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
         .Select(i => new HolderFiles(home, $"h{i + 1}", new(IPAddress.Loopback, basePort + PortOffset + 2 * i)));
 
     /// <summary>Writes the settings, and creates the key and the store unless there is a key.</summary>
-    /// <exception cref="SetupException">The folder cannot be written, or has pieces but no key.</exception>
-    public void Write()
+    /// <param name="restored">The key of a lost holder, in place of a new one.</param>
+    /// <exception cref="SetupException">The folder cannot be written, has pieces but no key, or has another key than
+    /// the restored one.</exception>
+    public void Write(byte[]? restored = null)
     {
         var (pieces, isNew) = (Store.Folder, !File.Exists(Layout.KeyFile));
-        if (isNew && Directory.Exists(pieces))
+        if (!isNew && restored is not null && !SecretFile.ReadKey(Layout.KeyFile).SequenceEqual(restored))
+        {
+            throw new SetupException($"{Layout.KeyFile} is another holder's key, and is never overwritten",
+                "restore into another folder with --name", SetupFault.Conflict);
+        }
+        if (isNew && restored is null && Directory.Exists(pieces))
         {
             throw new SetupException($"{Layout.KeyFile} is missing, but {pieces} has the pieces of a holder",
-                "copy its key back, choose another data folder, or delete the pieces to start as a new holder");
+                "copy its key back or add --restore, choose another data folder, or delete the pieces to start as a "
+                + "new holder");
         }
         try
         {
+            if (isNew && restored is not null)
+                SecretFile.WriteKey(Layout.KeyFile, restored);
             SecretFile.ReadOrCreateKey(Layout.KeyFile);
             SettingsFile.Write(Layout.ConfigFile, Encoding.UTF8.GetBytes(Text));
             // Otherwise the settings are for another machine, and the first start creates the store.

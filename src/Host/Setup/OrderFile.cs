@@ -46,7 +46,7 @@ sealed class OrderFile(string path) : IOrderStore
         {
             try
             {
-                return new FileStream(path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                return OwnerOnly.Lock(path + ".lock");
             }
             catch (IOException) when (attempt < LockAttempts && File.Exists(path + ".lock"))
             {

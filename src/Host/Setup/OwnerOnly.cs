@@ -24,6 +24,17 @@ public static class OwnerOnly
         NativeFiles.SyncName(path);
     }
 
+    /// <summary>Opens or creates a file, unbuffered, with a lock that ends with the stream or the process.</summary>
+    /// <exception cref="IOException">Another stream has it.</exception>
+    internal static FileStream Lock(string path)
+    {
+        var options = new FileStreamOptions
+        { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new FileStream(path, options);
+    }
+
     /// <summary>Whether the group or others have any permission on a path.</summary>
     public static bool IsOpen(string path)
         => !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Others) != 0;

@@ -89,6 +89,12 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
     /// <summary>Absent without a fair launch, and if its tickets are turned off.</summary>
     public HolderTicketsView? Tickets { get; init; }
 
+    /// <summary>Absent while it has a deal.</summary>
+    public NoDealsView? NoDeals { get; init; }
+
+    /// <summary>Absent unless it sends its earnings to a wallet.</summary>
+    public PayToView? PayTo { get; init; }
+
     /// <summary>Null unless it has chosen to validate. Its pay is a part of the emission.</summary>
     public ValidatorProcessView? Validator { get; init; }
 }

@@ -33,6 +33,9 @@ sealed record HolderProcessView(
 
     /// <summary>Absent unless it sells cores.</summary>
     public WorkerView? Worker { get; init; }
+
+    /// <summary>Only if they were asked for.</summary>
+    internal PayoutsView? Payouts { get; init; }
 }
 
 /// <summary>The tasks that a holder runs for its accounts (experimental).</summary>
@@ -46,4 +49,5 @@ sealed record WorkerView(int Cores, int Running, long Finished, long StagedBytes
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     Converters = [typeof(UnitsConverter), typeof(HexConverter), typeof(InstantConverter)])]
 [JsonSerializable(typeof(HolderProcessView))]
+[JsonSerializable(typeof(PayoutsView))]
 sealed partial class HolderProcessJson : JsonSerializerContext;

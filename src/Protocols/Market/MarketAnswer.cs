@@ -61,6 +61,7 @@ sealed record MarketAnswer(
     {
         Certificates = [.. Escrows.SelectMany(static range => range.Records).Select(static one => one.Certificate)
             .OfType<KeyCertificate>()],
+        Validator = Validators.SelectMany(static range => range.Records).FirstOrDefault(one => one.Owner == owner),
     };
 
     /// <summary>For the first page of an owner's coins.</summary>

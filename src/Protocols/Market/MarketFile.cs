@@ -25,6 +25,10 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
 
     public MarketTerms Terms => Genesis.Profile.Market;
 
+    /// <summary>Whether it describes the same chain as an earlier file, without dropping its recovery.</summary>
+    public bool Continues(MarketFile earlier) => Genesis.FirstSelector() == earlier.Genesis.FirstSelector()
+        && (Genesis.Recovery is not null || earlier.Genesis.Recovery is null);
+
     public string ToJson()
     {
         var root = new JsonObject

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ownership;
@@ -30,6 +31,9 @@ sealed record MarketPosition(
 {
     /// <summary>Those of the accounts that were asked for.</summary>
     public IReadOnlyList<KeyCertificate> Certificates { get; init; } = [];
+
+    /// <summary>Null until consensus is open, and unless the owner has registered.</summary>
+    public Validator? Validator { get; init; }
 }
 
 /// <summary>Offers, of which none that was asked for is missing.</summary>

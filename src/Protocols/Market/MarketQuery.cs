@@ -30,6 +30,11 @@ sealed record MarketQuery(
     public static MarketQuery OfCoins(Bytes32 owner, CoinQuery coins)
         => new([MapKeys.Only(owner)], [], [], owner) { Coins = coins };
 
+    /// <summary>The same query for a chain with open consensus, which also asks for the owner's record as a validator.
+    /// </summary>
+    public MarketQuery WithSeats() => this with
+    { Validators = Validators ?? (CoinOwner.IsZero || Coins is not null ? [] : [MapKeys.Only(CoinOwner)]) };
+
     public static MarketQuery OfValidators(IEnumerable<Bytes32> owners)
         => new([], [], []) { Validators = [.. owners.Distinct().Select(MapKeys.Only)] };
 

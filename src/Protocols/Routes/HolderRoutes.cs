@@ -7,11 +7,18 @@ static class HolderRoutes
 {
     public static readonly RouteParameter Account = new("account", "Only the account whose key has this prefix.");
 
+    public static readonly RouteParameter Since = new(
+        "since", "How far back to go: a number followed by s, m, h or d. Default: all that are kept.");
+
     public static readonly FlagParameter Force = new("force", "Sign even if that can cost the bond.");
 
     public static readonly AdminRoute<HolderProcessView> GetStatus = new(
         "GET holder", "Get a holder's disk, deals and earnings", HolderProcessJson.Default)
     { Commands = "quil holder status, quil validator status" };
+
+    public static readonly AdminRoute<PayoutsView> ListPayouts = new(
+        "GET holder/payouts", "List a holder's payouts with their reasons", HolderProcessJson.Default)
+    { Commands = "quil earn history", Parameters = [Since] };
 
     public static readonly AdminRoute<HolderProcessView> Leave = new(
         "PUT holder/leaving", "Start leaving the market", HolderProcessJson.Default)

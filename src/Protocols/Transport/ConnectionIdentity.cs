@@ -15,6 +15,7 @@ public sealed class ConnectionIdentity : IDisposable
 
     readonly byte[] _noiseStatic;
     readonly Bytes32[] _processes;
+    readonly X509Certificate2? _certificate;
 
     /// <param name="identitySecret">Ed25519 seed (32 B) or seed || public (64 B); not kept.</param>
     /// <param name="noiseStatic">32 fresh bytes of key material; the certificate's key is derived from them.</param>
@@ -22,6 +23,13 @@ public sealed class ConnectionIdentity : IDisposable
     public ConnectionIdentity(
         ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> identitySecret, ReadOnlySpan<byte> noiseStatic,
         IReadOnlyList<SecurityProtocol>? security = null)
+        : this(publicKey, identitySecret, noiseStatic, security, hasCertificate: true)
+    {
+    }
+
+    ConnectionIdentity(
+        ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> identitySecret, ReadOnlySpan<byte> noiseStatic,
+        IReadOnlyList<SecurityProtocol>? security, bool hasCertificate)
     {
         Security = security ?? [SecurityProtocol.Noise, SecurityProtocol.Tls];
         Invariant.Require(Security.Count > 0, "at least one security protocol is enabled");
@@ -30,8 +38,8 @@ public sealed class ConnectionIdentity : IDisposable
         _noiseStatic = noiseStatic.ToArray();
         var noisePublic = X25519.PublicKey(noiseStatic);
         Payload = NoiseIdentity.Write(Key, identitySecret, noisePublic, [YamuxId]);
-        Certificate = TlsCertificate.Create(Key, identitySecret, noiseStatic);
-        _processes = [new Bytes32(noisePublic), ProcessOf(Certificate.RawData)];
+        _certificate = hasCertificate ? TlsCertificate.Create(Key, identitySecret, noiseStatic) : null;
+        _processes = hasCertificate ? [new(noisePublic), ProcessOf(Certificate.RawData)] : [new(noisePublic)];
     }
 
     public PublicKey Key { get; }
@@ -42,10 +50,15 @@ public sealed class ConnectionIdentity : IDisposable
     public IReadOnlyList<SecurityProtocol> Security { get; }
 
     /// <summary>Our TLS certificate, with its private key.</summary>
-    public X509Certificate2 Certificate { get; }
+    public X509Certificate2 Certificate => _certificate ?? throw new InvalidOperationException("it has only Noise");
 
     /// <summary>Whether <see cref="Connection.RemoteProcess"/> names the process that has these keys.</summary>
     public bool IsOwn(Bytes32 process) => _processes.Contains(process);
+
+    /// <summary>Without TLS, so that it needs nothing from the system's store of keys and certificates.</summary>
+    internal static ConnectionIdentity ForNoise(
+        ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> identitySecret, ReadOnlySpan<byte> noiseStatic)
+        => new(publicKey, identitySecret, noiseStatic, [SecurityProtocol.Noise], hasCertificate: false);
 
     internal static Bytes32 ProcessOf(ReadOnlySpan<byte> certificate) => new(SHA256.HashData(certificate));
 
@@ -56,6 +69,6 @@ public sealed class ConnectionIdentity : IDisposable
     public void Dispose()
     {
         CryptographicOperations.ZeroMemory(_noiseStatic);
-        Certificate.Dispose();
+        _certificate?.Dispose();
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using QuilActors.Crypto.Sodium;
 
 namespace QuilActors.Protocols.Transport;
 
@@ -14,11 +15,16 @@ public sealed class NoiseCipher : IDisposable
     /// <summary>2^64 - 1 is reserved: the channel must be closed before it.</summary>
     internal const ulong NonceMax = ulong.MaxValue - 1;
 
-    readonly ChaCha20Poly1305 _aead;
+    readonly ChaCha20Poly1305? _aead;
+    readonly byte[] _sodiumKey = [];
 
-    internal NoiseCipher(ReadOnlySpan<byte> key, ulong nonce = 0)
+    /// <param name="usesSodium">Do as on a system that lacks this cipher, such as Windows 10.</param>
+    internal NoiseCipher(ReadOnlySpan<byte> key, ulong nonce = 0, bool usesSodium = false)
     {
-        _aead = new ChaCha20Poly1305(key);
+        if (usesSodium || !ChaCha20Poly1305.IsSupported)
+            _sodiumKey = key.ToArray();
+        else
+            _aead = new ChaCha20Poly1305(key);
         Nonce = nonce;
     }
 
@@ -31,7 +37,10 @@ public sealed class NoiseCipher : IDisposable
     {
         Span<byte> nonce = stackalloc byte[NonceBytes];
         Next(nonce);
-        _aead.Encrypt(nonce, plaintext, output[..plaintext.Length], output.Slice(plaintext.Length, TagBytes), data);
+        if (_aead is null)
+            Aead.Encrypt(_sodiumKey, nonce, plaintext, data, output[..(plaintext.Length + TagBytes)]);
+        else
+            _aead.Encrypt(nonce, plaintext, output[..plaintext.Length], output.Slice(plaintext.Length, TagBytes), data);
     }
 
     /// <summary>False for a forged or corrupt message, after which the channel is unusable, because the nonce is
@@ -42,9 +51,11 @@ public sealed class NoiseCipher : IDisposable
             return false;
         Span<byte> nonce = stackalloc byte[NonceBytes];
         Next(nonce);
+        var bytes = message.Length - TagBytes;
+        if (_aead is null)
+            return Aead.TryDecrypt(_sodiumKey, nonce, message, data, output[..bytes]);
         try
         {
-            var bytes = message.Length - TagBytes;
             _aead.Decrypt(nonce, message[..bytes], message[bytes..], output[..bytes], data);
             return true;
         }
@@ -54,7 +65,11 @@ public sealed class NoiseCipher : IDisposable
         }
     }
 
-    public void Dispose() => _aead.Dispose();
+    public void Dispose()
+    {
+        _aead?.Dispose();
+        CryptographicOperations.ZeroMemory(_sodiumKey);
+    }
 
     void Next(Span<byte> nonce)
     {

@@ -16,7 +16,10 @@ namespace QuilActors.Actors.Stripes;
 /// <param name="Refreshes">An operator is watching, so the market is read again soon.</param>
 /// <param name="Leave">Starts or cancels leaving the market first.</param>
 /// <param name="Order">Executed first, for the accounts whose keys begin with <paramref name="Account"/>.</param>
-sealed record GetHolderView(bool Refreshes = false, bool? Leave = null, TrashOrder? Order = null, string Account = "");
+sealed record GetHolderView(bool Refreshes = false, bool? Leave = null, TrashOrder? Order = null, string Account = "")
+{
+    public bool WithPayouts { get; init; }
+}
 
 /// <summary>Answered with <see cref="HolderChain"/>.</summary>
 sealed record GetHolderChain;
@@ -312,6 +315,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             if (_ports.Sale is not null)
                 _poller.Value.OnTick(Now, FollowsMarket);
             var view = HolderViews.Of(_name, accounts, _lastRequest, Problem);
+            if (get.WithPayouts)
+                view = view with { Payouts = _poller.Value.Payouts.Log.ToView() };
             var market = _poller.Value.View is { } known ? known with { Tickets = _ticketsView } : null;
             Sender.Tell(view with { Market = market, Worker = _worker?.Core.View });
         }

@@ -39,6 +39,8 @@ sealed class HolderPoller(
     /// <summary>Null until the chain is known.</summary>
     public IMarketClient? Client { get; private set; }
 
+    public PayoutRecorder Payouts { get; } = new(ports.Payouts, log);
+
     public CopyStanding Copy { get; private set; } = CopyStanding.Unknown;
 
     public HolderMarketView? View
@@ -138,6 +140,7 @@ sealed class HolderPoller(
         if (answer.IsOk)
         {
             StoreCheckpoint();
+            Payouts.Observe(answer.Value, _market!.Profile.Market);
             _market!.Observe(answer.Value, page, Clock.Now(system)).ForEach(run);
             if (ports.Sale is { } sale)
                 OfferUnlessCopied(sale);

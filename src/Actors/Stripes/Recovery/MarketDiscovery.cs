@@ -1,4 +1,5 @@
 using QuilActors.Actors.Market;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Stripes;
@@ -23,8 +24,9 @@ static class MarketDiscovery
         }
         return found.Count + request.Holders.Count > 0
             ? request with { Holders = [.. found, .. request.Holders], EpochMin = position.Escrow.Epoch }
-            : throw new RecoveryException(RecoveryFault.NotFound, "the market has no deals for this phrase",
-                "compare every word, check that this is the account's market, or name a holder with --holder");
+            : throw new RecoveryException(RecoveryFault.NotFound, "the market names no holder for this phrase",
+                "compare every word, check that this is the account's market, or name a holder with --holder")
+            { HasNoDeals = position.Deals.All(static deal => deal.End != DealEnd.None) };
     }
 
     static T Require<T>(MarketResult<T> answer) where T : class => answer.Value

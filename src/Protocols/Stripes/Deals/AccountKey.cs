@@ -12,11 +12,11 @@ namespace QuilActors.Protocols.Stripes;
 /// alone, so every member has it, and it survives a restore.</summary>
 sealed class AccountKey
 {
-    readonly byte[] _seed = new byte[Ed25519.SeedBytes];
+    readonly byte[] _seed;
 
     public AccountKey(ReadOnlySpan<byte> clusterKey, SignatureScheme? signatures = null)
     {
-        HKDF.DeriveKey(HashAlgorithmName.SHA256, clusterKey, _seed, [], "qa/account/v1"u8);
+        _seed = SeedOf(clusterKey);
         PublicKey = new Bytes32(Ed25519.PublicKeyFromSeed(_seed));
         Signatures = signatures ?? SignatureScheme.Ed25519;
     }
@@ -24,6 +24,13 @@ sealed class AccountKey
     public Bytes32 PublicKey { get; }
 
     public SignatureScheme Signatures { get; }
+
+    public static byte[] SeedOf(ReadOnlySpan<byte> clusterKey)
+    {
+        var seed = new byte[Ed25519.SeedBytes];
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, clusterKey, seed, [], "qa/account/v1"u8);
+        return seed;
+    }
 
     /// <param name="digest">A <see cref="TaggedHash"/> of what is signed.</param>
     public byte[] Sign(Bytes32 digest) => Signatures.Sign(_seed, digest.ToArray());

@@ -18,6 +18,9 @@ sealed class RecoveryException(RecoveryFault fault, string message, string hint)
 
     public RecoveryFault Fault => fault;
 
+    /// <summary>The market has no open deal of the account, which may still have money there.</summary>
+    public bool HasNoDeals { get; init; }
+
     /// <summary>The remedy.</summary>
     public string Hint => hint;
 }

@@ -1,0 +1,85 @@
+using QuilActors.Actors.Market;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Host.Wallets;
+
+/// <summary>Connects a wallet's files to its market, for one command. The key is read only when an order needs a
+/// signature, so a balance seldom needs the passphrase.</summary>
+sealed class WalletLink
+{
+    readonly MarketWallet _money;
+    readonly MarketPayer _payer;
+    WalletState? _state;
+
+    WalletLink(WalletFolder wallet, IMarketClient client)
+    {
+        _money = new MarketWallet(client, wallet.Record.Owner,
+            (request, escrow) => wallet.ReadKey() is var key && key.SignsFor(escrow) ? key.Sign(request) : null);
+        var orders = new OrderFile(Path.Combine(wallet.Folder, OrderFile.Name));
+        _payer = new MarketPayer(orders, static () => MarketVisit.Now) { IsAttended = true };
+        StoreFailure = client.Trust.Checkpoint is { } checkpoint ? wallet.Checkpoints.Save(checkpoint) : null;
+    }
+
+    /// <summary>Why the newest checkpoint could not be stored.</summary>
+    public string? StoreFailure { get; }
+
+    /// <summary>That of the last round.</summary>
+    public CoinStatement Coins => _state!.Coins;
+
+    /// <summary>That of the last round.</summary>
+    public OrderBook Book => _state!.Book;
+
+    /// <param name="tryRenew">Gets the wallet a new market file. It is called if the known nodes are gone, or the
+    /// checkpoint has expired.</param>
+    /// <exception cref="MarketUnavailableException">No node has given a verified answer.</exception>
+    public static Task<T> RunAsync<T>(
+        WalletFolder wallet, Func<Task<bool>> tryRenew, Func<WalletLink, Task<T>> run, CancellationToken cancel)
+        => MarketVisit.RunAsync(async visit =>
+        {
+            wallet.CheckKey();
+            var reached = await visit.ReachAsync(wallet.ReadMarket(), wallet.Checkpoints.Load(), cancel);
+            if (!reached.IsOk && await tryRenew())
+                reached = await visit.ReachAsync(wallet.ReadMarket(), wallet.Checkpoints.Load(), cancel);
+            return await run(new WalletLink(wallet, reached.Value ?? throw new MarketUnavailableException(
+                reached.Failure!, "check this computer's connection and clock, or give the wallet a current file with "
+                    + "`quil wallet renew --market FILE`; its money is safe meanwhile")));
+        });
+
+    /// <summary>The stored book, which other commands may have changed since the last round.</summary>
+    /// <exception cref="SetupException">It cannot be read.</exception>
+    public async Task<OrderBook> ReadAsync()
+    {
+        var book = await _payer.ReadAsync();
+        return book.Value ?? throw new SetupException(book.Failure!, "the money is safe", SetupFault.Damaged);
+    }
+
+    /// <summary>One round, which continues all open orders, whichever command has placed them.</summary>
+    /// <returns>Why it has failed, which says nothing about the orders; null if it has not.</returns>
+    public async Task<string?> AdvanceAsync()
+    {
+        var round = await _payer.AdvanceAsync(_money);
+        _state = round.Value ?? _state;
+        return round.Failure;
+    }
+
+    public async Task<(PaymentQuote? Quote, string? Failure)> QuoteAsync(OrderGoal goal)
+    {
+        var (quote, failure) = await _payer.QuoteAsync(_money, goal);
+        return (quote, failure);
+    }
+
+    /// <summary>After a failure, nothing is stored or sent.</summary>
+    public async Task<(TrackedOrder? Order, string? Failure)> PlaceAsync(OrderGoal goal)
+    {
+        var (order, failure) = await _payer.PlaceAsync(_money, goal);
+        return (order, failure);
+    }
+
+    /// <returns>Null if a node has pooled the request.</returns>
+    public Task<string?> SubmitAsync(ReplaceKey request, WalletKey key)
+        => _money.Client.SubmitAsync(request, Coins.Head, key.Signer, key.Sign);
+}
