@@ -67,10 +67,7 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
     async Task PayAsync(List<MarketGrant> grants)
     {
         var total = grants.Aggregate(UInt128.Zero, static (sum, grant) => sum + grant.Units);
-        // A claim takes only what the chain itself records as final, which can be less than the node shows.
-        while ((await UntilAsync(Payer, admin => admin.CallAsync(TokenRoutes.GetBalance, cancel),
-            view => view.Units + view.ClaimableUnits > total)).Units <= total)
-            await OrderAsync("claim", admin => admin.CallAsync(TokenRoutes.Claim, cancel));
+        await UntilAsync(Payer, admin => TryClaimAsync(admin, total), static isEnough => isEnough);
         say($"sending {Units.Quil(total)} of {Payer.Name}'s earnings to "
             + $"{string.Join(", ", grants.Select(static grant => grant.Node.Name))} ...");
         // One split for all, since each transfer would otherwise wait for its own.
@@ -89,15 +86,30 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
         say("waiting until the payments and the holders' offers are final ...");
     }
 
+    /// <summary>A claim takes only what the chain itself records as final. That can be less than the node shows, or
+    /// nothing, so it may have to be repeated.</summary>
+    /// <returns>Whether the coins exceed the total.</returns>
+    async Task<bool> TryClaimAsync(AdminClient admin, UInt128 total)
+    {
+        var balance = await admin.CallAsync(TokenRoutes.GetBalance, cancel);
+        if (balance.Units <= total && balance.Units + balance.ClaimableUnits > total)
+            await OutcomeAsync(client => client.CallAsync(TokenRoutes.Claim, cancel));
+        return balance.Units > total;
+    }
+
     async Task OrderAsync(string verb, Func<AdminClient, Task<OrderView>> place)
+    {
+        if (await OutcomeAsync(place) is { Phase: not "Done" } order)
+            throw new CliException(ExitCode.Failed, order.Phase, $"a {verb} failed: {order.Reason}");
+    }
+
+    async Task<OrderView> OutcomeAsync(Func<AdminClient, Task<OrderView>> place)
     {
         using var client = AdminClient.ForSocket(Payer.AdminSocket, Patience);
         var placed = await place(client);
-        var order = await UntilAsync(Payer,
+        return await UntilAsync(Payer,
             admin => admin.CallAsync(TokenRoutes.GetOrder.With(TokenRoutes.Id, placed.Id), cancel),
             static view => view.Phase != "Waiting");
-        if (order.Phase != "Done")
-            throw new CliException(ExitCode.Failed, order.Phase, $"a {verb} failed: {order.Reason}");
     }
 
     async Task<StorageStatusView> JoinAsync(AdminClient admin, MarketFile file)

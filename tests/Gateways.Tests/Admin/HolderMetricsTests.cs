@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Gateways.Metrics;
+using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Gateways.Tests.Admin;
 
@@ -18,5 +19,19 @@ public sealed class HolderMetricsTests
         HolderMetrics.Register(meter,
             () => new("h1", default, null, 0, 0, 0, 0, 0, 0, damaged, null, problem) { UnlistedPieces = unlisted });
         Assert.Contains($"\nquil_holder_problem {expected}\n", text.Write(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData("its winners expire", 1)]
+    public void Earning_the_bond_is_healthy_unless_the_winners_expire(string? problem, int expected)
+    {
+        using var meter = new Meter("quil.holder-test");
+        using var text = new MetricsText(one => one == meter);
+        var tickets = new HolderTicketsView(TicketStates.Making, "bond", 1) { Won = 3, Problem = problem };
+        HolderMetrics.Register(meter, () => new("h1", default, null, 0, 0, 0, 0, 0, 0, 0, null, null)
+        { Market = new(OfferStates.Earning, "", 8) { Tickets = tickets } });
+        Assert.All([$"problem {expected}", "tickets_making 1", "tickets_won 3"],
+            line => Assert.Contains($"\nquil_holder_{line}\n", text.Write(), StringComparison.Ordinal));
     }
 }

@@ -44,6 +44,9 @@ sealed class HolderMarket(
     /// <summary>Takes the answer to a poll of these accounts, and returns the steps that act on it.</summary>
     public List<HolderStep> Observe(MarketPosition position, IReadOnlyList<Bytes32> asked, Instant now)
     {
+        // An offer that grows with its bond need not wait for the time of a resend.
+        if (EarnsBond && position.Offer != Position?.Offer)
+            _resendAt.Remove((RequestKind.Offer, default));
         (Position, _now) = (position, now);
         foreach (var (key, _) in _resendAt.Where(pair => pair.Value <= Frame).ToList())
             _resendAt.Remove(key);

@@ -18,16 +18,17 @@ static class MarketChecks
     {
         var market = state.Market;
         var emitted = (state.Scores.GetValueOrDefault(DealPool.Address)?.Accrued ?? UInt128.Zero)
-            + (state.Scores.GetValueOrDefault(ValidatorPool.Address)?.Accrued ?? UInt128.Zero);
-        var unpaid = market.Totals.PoolUnits + state.Validators.Pot.Units;
-        if (emitted != unpaid + market.Totals.BurnedUnits + Sum(market, one => one.EmissionEarned))
+            + (state.Scores.GetValueOrDefault(ValidatorPool.Address)?.Accrued ?? UInt128.Zero)
+            + (state.Scores.GetValueOrDefault(LaunchShares.TicketsAddress)?.Accrued ?? UInt128.Zero);
+        var unpaid = market.Totals.PoolUnits + state.Validators.Pot.Units + (market.Totals.Tickets?.PotUnits ?? 0);
+        if (emitted != unpaid + market.Totals.BurnedUnits + Sum(market, one => one.EmissionEarned + one.Tickets.Units))
             return "does not account for the pool's emission";
         if (Sum(market, static one => one.RentPaid) != Sum(market, static one => one.RentEarned))
             return "has other rent paid than received";
         if (Sum(market, static one => one.Vouchers.Paid) != Sum(market, static one => one.Vouchers.Earned))
             return "has other vouchers paid than received";
-        if (market.Escrows.Any(static one
-            => one.Balance > one.Funded + one.RentEarned + one.EmissionEarned + one.Vouchers.Earned))
+        if (market.Escrows.Any(static one => one.Balance
+            > one.Funded + one.RentEarned + one.EmissionEarned + one.Vouchers.Earned + one.Tickets.Units))
             return "overdraws an escrow";
         if (market.Escrows.Any(static one => one.Vouchers.Locked > one.Balance))
             return "has spent money that was locked for vouchers";
