@@ -43,5 +43,5 @@ static class EconomicsRows
         }
     }
 
-    static BenchResult Percent(string name, double share) => new(name, Math.Round(100 * share, 2), "%");
+    public static BenchResult Percent(string name, double share) => new(name, Math.Round(100 * share, 2), "%");
 }

@@ -8,7 +8,8 @@ sealed class MarketSuite(string name, params Func<Action<string>, IEnumerable<Be
     /// <summary>The whole suite, and each of its parts.</summary>
     public static IBenchSuite[] All =>
     [
-        new MarketSuite("market", IdleHolderRows.Run, Economics, Scale), new MarketSuite("market-scale", Scale),
+        new MarketSuite("market", IdleHolderRows.Run, Economics, LaunchRows.Run, Scale),
+        new MarketSuite("market-scale", Scale), new MarketSuite("market-launch", LaunchRows.Run),
         new MarketSuite("market-economics", Economics), new MarketSuite("market-idle", IdleHolderRows.Run),
     ];
 

@@ -79,6 +79,7 @@ static class BinaryFormats
         ["logs.sample"] = Of(bytes => new { Sample = AppSample.Decode(bytes) }, read => read.Sample!.Value.Encode()),
         ["market.deal"] = OfFields(ChainDeal.Read, deal => deal.Write),
         ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),
+        ["market.totals"] = OfFields(MarketTotals.Read, totals => totals.Write),
         ["recovery.keys"] = Of(bytes => SealedKeys.Open(new OwnerKey(ClusterKey), bytes)?.All),
         ["keys.object"] = Of(bytes => ObjectKeys.Of(SampleKeys.Rotate(), Bytes32.Zero, bytes).ToList()),
         ["keys.ring"] = Of(bytes => KeyRing.Import(bytes) is { History: var history }

@@ -52,6 +52,14 @@ public sealed class GoldenBinaryTests
             Hashes.Sha256([1]), Hashes.Sha256([2]), 3, 4)).ToRequest(default, 0, 5, default).Signed(new byte[32]))),
         ("1001:wallet.orders.2", SampleOrders()),
         ("coins.pay", new Pay([Hashes.Sha256([1])], [new(Hashes.Sha256([2]), 3), new(Hashes.Sha256([4]), 5)])),
+        ("market.Ticket", Canonical.ToArray(new PricedRequest(new Ticket(new(8, Hashes.Sha256([1])), 2, new byte[4], 3))
+            .ToRequest(default, 0, 5, default).Signed(new byte[32]))),
+        ("market.escrow", new Escrow(Hashes.Sha256([1])) { Tickets = new(2, 3, [(4, 5)]) }),
+        ("market.totals", new MarketTotals
+        {
+            BondPerTiB = 1,
+            Tickets = new() { PotUnits = 2, Paid = 3, PaidUnits = 4, Surplus = 5, Targets = [(8, 6)] },
+        }),
         ("catalog.fence", AccountFence.OfMarket),
         ("database.round", new DatabaseRound(new("shop", 1, 2), new(
             new(3, 4, new(512, 5, 6)), 1, PageChunk.Encode([2], [7, .. new byte[511]]), new("db/", 8, 9))).Encode()),

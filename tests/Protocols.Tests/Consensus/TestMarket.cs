@@ -31,10 +31,12 @@ sealed class TestMarket
     ulong _nonce, _given;
     byte _nextParty = 100;
 
-    public TestMarket(bool isOpen = true, int members = 1, bool chargesFees = false, int level = ChainLevel.Market)
+    public TestMarket(
+        bool isOpen = true, int members = 1, bool chargesFees = false, int level = ChainLevel.Market,
+        bool isFairLaunch = false)
     {
         var profile = ConsensusProfile.Devnet with { Market = Terms, Validators = Seats, ChargesFees = chargesFees };
-        Chain = new TestChain(members, profile: profile, level: level);
+        Chain = new TestChain(members, profile: profile with { IsFairLaunch = isFairLaunch }, level: level);
         Head = Chain.First;
         if (isOpen)
             Apply(new TestParty(1), new MarketVote(Bond));
@@ -183,10 +185,10 @@ sealed class TestMarket
         Chain.Pulse();
         var body = TestChain.Body(requests) with { Votes = HasFinality ? Chain.Votes(Head) : [] };
         Head = Chain.Extend(Head, Complete(body));
-        var emitted = Sum([DealPool.Address, ValidatorPool.Address],
+        var emitted = Sum([DealPool.Address, ValidatorPool.Address, LaunchShares.TicketsAddress],
             pool => Head.State.Scores.GetValueOrDefault(pool)?.Accrued ?? UInt128.Zero);
         Assert.Equal(emitted + _given, State.Totals.PoolUnits + State.Totals.BurnedUnits
-            + Head.State.Validators.Pot.Units
+            + Head.State.Validators.Pot.Units + (State.Totals.Tickets?.PotUnits ?? 0)
             + Sum(Head.State.Coins, coin => coin.Amount) + Sum(State.Offers, offer => offer.Bond)
             + Sum(State.Escrows, escrow => escrow.Balance + escrow.FeesPaid));
         Assert.Equal(Sum(State.Deals, deal => deal.Reserve(Terms)), Sum(State.Escrows, escrow => escrow.Reserved));
