@@ -156,6 +156,8 @@ static class ExplainCommand
         ]);
         foreach (var profile in profiles)
             context.PrintWrapped($"{profile.Name}: {profile.Note}");
+        if (sums.Provers.Any(static prover => prover.Name == LaunchShares.TicketsName))
+            context.PrintWrapped("tickets: their share of a fair launch; `quil market status` shows what was burned");
         var verdict = sums.Emitted == sums.Paid ? "the same" : "NOT the same";
         context.PrintWrapped(
             $"{Units.Count(sums.Frames, "frame")} emitted {sums.Emitted} units by the rules, and the journal "

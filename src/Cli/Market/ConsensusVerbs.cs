@@ -21,12 +21,20 @@ static class ConsensusVerbs
         { Description = "the validators' power at which the members keep no seat", HelpName = "QUIL", Required = true };
         var bond = new Option<string?>("--min-bond")
         { Description = "the least bond of a validator; default: a thousandth of the target", HelpName = "QUIL" };
+        var yes = new Option<bool>("--yes") { Description = "with a fair launch, vote without being asked" };
         const string what = "Vote to hand this market's ledger over to bonded validators; it cannot be undone";
         return Verb.Ask(context, "open-consensus", what, async (parsed, admin, print, cancel) =>
         {
             var power = TokenCommand.Amount(parsed.GetValue(target)!);
             var least = parsed.GetValue(bond) is { } text ? TokenCommand.Amount(text)
                 : UInt128.Max(1, power / BondDivisor);
+            if (await MarketCommand.TryReadAsync(admin, cancel) is { IsOwn: true, Launch: { } launch })
+            {
+                context.Complain(LaunchText.ConsensusWarning(launch));
+                if (!parsed.GetValue(yes) && context.IsInteractive
+                    && !await context.AgreesAsync("Vote to open consensus?", cancel))
+                    throw new CliException(ExitCode.Failed, "Declined", "nothing was changed");
+            }
             context.Say(parsed, "voting, and waiting until the vote is final ...");
             var view = await VoteAsync(admin, new OpenConsensusRequest(power, least), cancel);
             Print(print, view);
@@ -34,7 +42,7 @@ static class ConsensusVerbs
                 ? "the notice begins once more than two thirds of the Active members have voted for the same terms"
                 : "tell all holders and accounts to upgrade: earlier releases cannot read the market from frame "
                     + $"{view.OpensAt}; from then on, publish `quil market file` regularly, because it expires");
-        }, target, bond);
+        }, target, bond, yes);
     }
 
     public static Command Upgrade(CliContext context)

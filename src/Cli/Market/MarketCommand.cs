@@ -66,15 +66,19 @@ static class MarketCommand
 
     static Command Open(CliContext context)
     {
-        var bond = new Option<string>("--bond")
-        { Description = "QUIL that a holder locks for each TiB, such as 100/TiB", HelpName = "QUIL", Required = true };
+        var bond = new Option<string?>("--bond")
+        {
+            Description = "QUIL that a holder locks for each TiB, such as 100/TiB; with a fair launch, 10 by default",
+            HelpName = "QUIL",
+        };
         var yes = new Option<bool>("--yes") { Description = "on servers, vote without being asked" };
         const string what = "Vote to open this network's market to everyone; it cannot be closed again";
         return Verb.Ask(context, "open", what, async (parsed, admin, print, cancel) =>
         {
-            var text = parsed.GetValue(bond)!.Trim();
-            var units = TokenCommand.Amount(
-                text.EndsWith(PerTiB, StringComparison.OrdinalIgnoreCase) ? text[..^PerTiB.Length] : text);
+            var units = parsed.GetValue(bond)?.Trim() is { } text
+                ? TokenCommand.Amount(
+                    text.EndsWith(PerTiB, StringComparison.OrdinalIgnoreCase) ? text[..^PerTiB.Length] : text)
+                : await SuggestedBondAsync(admin, cancel);
             if (await TryReadAsync(admin, cancel) is { IsOwn: false, Holder: null })
                 context.Complain("warning: this opens the account's own network, not the market that it has joined");
             await OpeningQuestion.AskAsync(context, parsed, admin, parsed.GetValue(yes), cancel);
@@ -89,6 +93,11 @@ static class MarketCommand
     static string SourceOf(CliContext context, ParseResult parsed)
         => !context.IsRemote(parsed) && ServerSettings.Read(context.HomeOf(parsed)) is { Domain: var domain }
             ? $"https://{domain}/{MarketFile.Name}" : $"quil market file > {MarketFile.Name}";
+
+    static async Task<UInt128> SuggestedBondAsync(AdminClient admin, CancellationToken cancel)
+        => await ReadAsync(admin, cancel) is { IsOwn: true, Launch: not null } ? FairLaunch.SuggestedBond
+            : throw new CliException(ExitCode.Usage, "NoBond", "--bond is required without a fair launch",
+                "for example: `quil market open --bond 100/TiB`");
 
     static async Task<MarketFile> FileAsync(
         CliContext context, ParseResult parsed, AdminClient admin, CancellationToken cancel)
@@ -111,7 +120,7 @@ static class MarketCommand
     }
 
     /// <summary>For a warning, which must not make its command fail.</summary>
-    static async Task<MarketView?> TryReadAsync(AdminClient admin, CancellationToken cancel)
+    public static async Task<MarketView?> TryReadAsync(AdminClient admin, CancellationToken cancel)
     {
         try
         {
@@ -132,6 +141,7 @@ static class MarketCommand
         ("offers", $"{view.OfferCount}"),
         ("deals", view.DealCount + (view.IsOwn ? "" : view.Holder is null ? " of this account" : " of this holder")),
         ("stored", $"{Units.Bytes(view.PaidBytes)} by all accounts"),
+        .. LaunchText.Lines(view),
         ("frame", $"{view.Frame}, final"),
     ]);
 }

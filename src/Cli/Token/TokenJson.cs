@@ -21,8 +21,15 @@ sealed record GenesisTotals(
 /// <param name="Supply">Total supply.</param>
 sealed record ProjectedSupply(string Date, double? WorldGib, double PerDay, double Supply);
 
+/// <summary>What a network's first year pays, in QUIL.</summary>
+/// <param name="Launch">One of: founders, fair.</param>
+/// <param name="Burned">The emission that no ticket collects.</param>
+sealed record ProjectedLaunch(
+    string Launch, double Members, double Holders, double Tickets, double Supply, double Burned);
+
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(GenesisTotals))]
 [JsonSerializable(typeof(MainnetGenesis))]
 [JsonSerializable(typeof(ProjectedSupply))]
+[JsonSerializable(typeof(ProjectedLaunch))]
 sealed partial class TokenJson : JsonSerializerContext;

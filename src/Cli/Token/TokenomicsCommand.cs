@@ -12,7 +12,7 @@ static class TokenomicsCommand
     const int RingsMax = 64;
 
     public static Command Build(CliContext context)
-        => Verb.Group("tokenomics", "Model the emission of QUIL", Project(context));
+        => Verb.Group("tokenomics", "Model the emission of QUIL", Project(context), LaunchVerb.Build(context));
 
     static Command Project(CliContext context)
     {

@@ -38,6 +38,8 @@ static class InitCommand
                 var missing = RequiredKeys.MissingNodeKey(node.Name, node.KeyFile);
                 context.Complain($"quil: {missing.Message}\nhint: {missing.Hint}");
             }
+            if (GenesisSetup.Read(layout.GenesisFile).Profile is var made && (made.Secure || made.IsFairLaunch))
+                context.Say(parsed, FairLaunch.FoundersNote(made));
             foreach (var file in DevnetSetup.ConfigFiles(layout, together).Where(File.Exists))
                 context.Print($"quil run --config {ShellWord.Quote(file)}");
             if (parsed.GetValue(addresses) is not null && layout.NodeCount > 1)

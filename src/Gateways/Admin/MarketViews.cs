@@ -16,6 +16,7 @@ static class MarketViews
         var termSeconds = (long)terms.TermFrames * genesis.Profile.SlotMilliseconds / 1_000;
         return new MarketView(genesis.Filter, IsOwn: false, frame, totals.BondPerTiB, termSeconds, totals.PaidBytes)
         {
+            Launch = LaunchOf(genesis.Profile, frame, totals),
             OfferCount = offers.Count,
             Offers = [.. offers.OrderByDescending(static offer => offer.Bond).Take(MarketView.ItemsMax).Select(
                 static one => new MarketOfferView(one.Holder, one.Addresses, one.SizeBytes, one.Price, one.Bond,
@@ -35,6 +36,12 @@ static class MarketViews
             file = file with { Checkpoint = trusted, Nodes = trusted.Nodes is [] ? file.Nodes : trusted.Nodes };
         return new MarketFileView(file.ToJson());
     }
+
+    static LaunchView? LaunchOf(ConsensusProfile profile, ulong frame, MarketTotals totals)
+        => totals.Tickets is not { } pool ? null : new LaunchView(
+            pool.Paid, pool.PaidUnits, pool.PayUnits(profile.Tickets),
+            ulong.MaxValue / profile.Tickets.TargetAt(pool.Surplus), totals.BurnedUnits,
+            profile.Secure ? (int)Math.Round(100 * FairLaunch.PartyShare(profile, pool, frame)) : null);
 
     static string StateOf(ChainDeal deal) => deal switch
     {

@@ -32,7 +32,21 @@ sealed record MarketView(
 
     /// <summary>The members' votes to open the market.</summary>
     public IReadOnlyList<MarketVoteView> Votes { get; init; } = [];
+
+    /// <summary>Absent unless the market's genesis asks for a fair launch.</summary>
+    public LaunchView? Launch { get; init; }
 }
+
+/// <summary>The tickets of a fair launch.</summary>
+/// <param name="Tickets">The number of all tickets that were paid.</param>
+/// <param name="TicketUnits">What they were paid.</param>
+/// <param name="PayUnits">What the next one gets.</param>
+/// <param name="TriesPerTicket">The mean number of tries for one winner.</param>
+/// <param name="BurnedUnits">The emission that no ticket has collected, or that was forfeited.</param>
+/// <param name="PartyPercent">An estimate of the share of the tickets that 100 further cores would win; only with a
+/// secure profile.</param>
+sealed record LaunchView(
+    ulong Tickets, UInt128 TicketUnits, UInt128 PayUnits, ulong TriesPerTicket, UInt128 BurnedUnits, int? PartyPercent);
 
 /// <summary>A holder's offer.</summary>
 /// <param name="SizeBytes">0 if the holder is leaving.</param>

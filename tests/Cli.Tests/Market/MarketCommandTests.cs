@@ -24,6 +24,8 @@ public sealed class MarketCommandTests(RunningNetwork network)
 
         Assert.Contains("a private network", (await network.RunAsync("", "market", "file")).Error);
 
+        Assert.Equal(ExitCode.Usage, (await network.RunAsync("", "market", "open")).Exit);
+
         var (exit, _, error) = await network.RunAsync("", "token", "balance", "--market");
         Assert.Equal(ExitCode.Conflict, exit);
         Assert.Contains("quil account join", error, StringComparison.Ordinal);

@@ -40,6 +40,15 @@ public sealed class TokenCommandTests : IDisposable
         Assert.Equal(ExitCode.NotFound, (await RunAsync("import-genesis", file + "x")).Exit);
     }
 
+    [Fact]
+    public async Task A_lone_miner_of_a_fair_launch_gets_a_hundredth_of_the_first_year()
+    {
+        var (exit, output, _) = await RunAsync("tokenomics", "launch", "--holders", "0", "--cores", "1");
+        Assert.Equal(ExitCode.Ok, exit);
+        Assert.Matches(@"founders\s+1,614,643,200\s+0\s+0\s", output);
+        Assert.Matches(@"fair\s+1,261,440\s+0\s+125,187\s", output);
+    }
+
     [Theory]
     [InlineData("basis", 3)]
     [InlineData("score", 2)]
