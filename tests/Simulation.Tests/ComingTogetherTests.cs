@@ -26,6 +26,7 @@ public sealed class ComingTogetherTests
     [InlineData("flap.conf", 3)]
     [InlineData("one-way.conf", 2)]
     [InlineData("shards.conf", 1)]
+    [InlineData("tickets.conf", 1)]
     [InlineData("moments.conf", 1)]
     [MemberData(nameof(LongestScenarios))]
     [Trait("speed", "slow")]

@@ -78,6 +78,11 @@ public class SimCatalog : ISimCatalog
         _eventually.Add(WalletPayments.Check, static run => WalletPayments.Of(run).IsAudited);
         foreach (var name in (string[])[WalletPayments.Killed, WalletPayments.Reverted, WalletPayments.Combined])
             _sometimes.Add(name, static _ => { });
+        _workloads.Add(TicketWorkload.Kind, (run, settings)
+            => run.Part(world => new TicketWorkload(world, run.Part<HouseNetwork>())).Add(settings));
+        _eventually.Add(TicketWorkload.ArePaid, run => run.Part<TicketWorkload>().HaveAllPaid());
+        foreach (var name in TicketWorkload.Coverage)
+            _sometimes.Add(name, _ => { });
         DurabilityCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
         _systems.Add(OpenCatalog.System, OpenCatalog.Build);
         OpenCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
@@ -108,6 +113,7 @@ public class SimCatalog : ISimCatalog
         ObjectsWhole or NothingLeft => Churn,
         CoinsAddUp => Coins,
         WalletPayments.Check => WalletPayments.Workload,
+        TicketWorkload.ArePaid => TicketWorkload.Kind,
         MembersBack => Members,
         ShardsSteady => Shards,
         _ => null,
@@ -116,7 +122,7 @@ public class SimCatalog : ISimCatalog
     /// <inheritdoc />
     public IReadOnlyDictionary<string, Action<ScenarioRun>> Sometimes => _sometimes;
 
-    string? ISimCatalog.Misfit(Scenario scenario) => OpenCatalog.Misfit(scenario);
+    string? ISimCatalog.Misfit(Scenario scenario) => OpenCatalog.Misfit(scenario) ?? TicketWorkload.Misfit(scenario);
 
     /// <summary>Adds a system under test.</summary>
     protected void AddSystem(string name, Action<ScenarioRun> build) => _systems.Add(name, build);
@@ -133,7 +139,7 @@ public class SimCatalog : ISimCatalog
     static HouseSettings SettingsOf(Scenario scenario)
     {
         var settings = scenario.Pace == Pace.Devnet ? HouseSettings.Devnet : new HouseSettings();
-        return settings with
+        return TicketWorkload.Adapt(scenario, settings) with
         {
             SquaringTime = scenario.Squaring ?? settings.SquaringTime,
             Level = scenario.Level,

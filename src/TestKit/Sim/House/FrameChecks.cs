@@ -16,11 +16,12 @@ sealed class FrameChecks
     readonly World _world;
     readonly HouseNetwork _network;
     readonly ReelChecks _reels;
+    readonly TicketChecks _tickets;
     readonly Dictionary<Bytes32, (int Outcome, UInt128 Emitted)> _known = [];
 
     public FrameChecks(World world, HouseNetwork network, ReelChecks reels)
     {
-        (_world, _network, _reels) = (world, network, reels);
+        (_world, _network, _reels, _tickets) = (world, network, reels, new TicketChecks(network));
         _known.Add(network.Genesis.FirstSelector(), default);
         network.Rewound += _ => _known.TryAdd(network.Genesis.FirstSelector(), default);
         world.On<AppendFrame>((node, append) => OnFrame(node, append.Node));
@@ -131,6 +132,8 @@ sealed class FrameChecks
             Break(SupplyAddsUp, node, frame, fault);
         if (MarketChecks.PaysBeforeFinal(before.Market, now))
             Break(OnlyFinalIsSpent, node, frame, "pays a deal for frames that are not final");
+        if (_tickets.Fault(frame, parent, emitted, burned) is var (name, what))
+            Break(name, node, frame, what);
     }
 
     static UInt128 CoinsOf(ChainState state) => Sum(state.Coins.Select(static coin => coin.Amount));

@@ -188,6 +188,10 @@ public sealed class HouseNetwork
             .Verify(input, header.Difficulty, header.VdfOutput.Span).IsValid;
     }
 
+    /// <summary>The simulated VDF's output, at no cost.</summary>
+    internal byte[] Prove(Bytes32 challenge, uint squarings, ConsensusProfile profile)
+        => SimVdf.Token(_vdfSecret, challenge.ToArray(), squarings, profile.VdfOutputBytes);
+
     bool IsReal => _settings.Crypto == CryptoMode.Real;
 
     VdfArithmetics Arithmetics => _arithmetics ??= VdfArithmetics.Auto();

@@ -73,6 +73,12 @@ sealed class SimMarket
         await RepeatAsync(async () => await client.AccountAsync(member.PublicKey) is { Value.Head: { } head }
             && await client.SubmitAsync(
                 new MarketVote(BondPerTiB), head, member.PublicKey, request => request.Signed(member.Seed)) is null);
+        // The member of a fair launch earns next to nothing before its first checkpoints with an open market.
+        if (File.Genesis.Profile.IsFairLaunch)
+        {
+            await RepeatAsync(async () => await client.AccountAsync(member.PublicKey)
+                is { Value.Head.Totals.Tickets.Targets.Count: > 1 });
+        }
         await RepeatAsync(() => TryOrderAsync(new ClaimOrder()));
     }
 

@@ -5,19 +5,21 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
-/// <summary>Each record is a new final frame. It is kept while a validator's own chain reaches it, with every bond.
-/// </summary>
+/// <summary>Each record is a new final frame, before which a ticket is sent. It is kept while a validator's own chain
+/// reaches it, with every bond and with what tickets had been paid by then.</summary>
 sealed class LedgerPart(ValidatorRole role) : Part("ledger and bonds", role.Cluster)
 {
-    readonly Dictionary<string, ulong> _frames = [];
+    readonly Dictionary<string, (ulong Number, UInt128 TicketUnits)> _frames = [];
 
     ulong Final => role.Market.Final!.Header.Number;
 
     public override async Task WriteAsync(SimNode node, string record)
     {
         var before = Final;
+        role.SendTicket();
         await Cluster.SleepAsync(10);
-        _frames[record] = Final > before ? Final : throw Failure($"finality stays at {before}");
+        _frames[record] = Final > before ? (Final, role.TicketUnitsIn(role.Market.Final!))
+            : throw Failure($"finality stays at {before}");
     }
 
     public override async Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
@@ -25,7 +27,9 @@ sealed class LedgerPart(ValidatorRole role) : Part("ledger and bonds", role.Clus
         if (role.Validators.Any(machine => role.Market.State.EscrowAt(machine.Owner).Bond != role.Market.Bond))
             throw Failure("a bond was burned");
         var all = await Task.WhenAll(role.Validators.Select(static machine => machine.StatusAsync()));
-        return wanted.Where(record => all.Any(status => status.Final?.Header.Number >= _frames[record]));
+        return wanted.Where(record => all.Any(status => status.Final is { } final
+            && final.Header.Number >= _frames[record].Number
+            && role.TicketUnitsIn(final) >= _frames[record].TicketUnits));
     }
 }
 

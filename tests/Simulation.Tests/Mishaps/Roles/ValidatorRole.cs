@@ -1,4 +1,6 @@
+using Akka.Actor;
 using QuilActors.Actors;
+using QuilActors.Actors.Chain;
 using QuilActors.Actors.Validating;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
@@ -8,16 +10,20 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
-/// <summary>A market whose founder has left it to four validators, and an account that rents their disks.</summary>
+/// <summary>A fair launch whose founder has left it to four validators, and an account that rents their disks.
+/// </summary>
 sealed class ValidatorRole : Role
 {
     public const string KeysStay = "signing-keys-stay";
 
     const uint Count = 4;
 
+    readonly SimMiner _miner;
+
     public ValidatorRole(ulong seed) : base(seed, 1, HouseSettings.FastAging)
     {
-        Market = new SimMarket(World, Network);
+        Market = new SimMarket(World, Network, isFairLaunch: true);
+        _miner = new SimMiner(Network, Market.File.Genesis, World.Stream("miner").Bytes(32));
         Parts.AddRange([new ObjectPart("rented pieces", Cluster), new LedgerPart(this), new SigningKeyPart(this)]);
         Parts.Add(new VoucherPart(this));
         Commands["quil validator resume --force"] = ResumeAsync;
@@ -52,7 +58,22 @@ sealed class ValidatorRole : Role
         await Clients.RequireAsync("before the handover", Parts[..1], Cluster.Nodes);
         await Clients.UntilAsync("the founder has no seat", () => State is { IsOpen: true, Committee.FounderSeats: 0 });
         Market.Node.Remove();
+        SendTicket();
+        await Clients.UntilAsync("a ticket is paid", () => TicketUnitsIn(Market.Final!) > 0);
         World.Every(TimeSpan.FromSeconds(1), WatchKeys);
+    }
+
+    public UInt128 TicketUnitsIn(FinalMarket final) => final.State.Market.EscrowOf(_miner.Key).Tickets.Units;
+
+    /// <summary>Gives a winner on the newest final frame to the validators that run.</summary>
+    public void SendTicket()
+    {
+        var (header, market) = (Market.Final!.Header, Market.State);
+        var round = new MarketHead(header.Number, header.Timestamp, market.Summary) { Selector = header.Selector() }
+            .TicketRound(Market.File.Genesis.Profile.Tickets)!;
+        var submit = new SubmitRequest(_miner.Sign(_miner.Win(round), round.LastFrame));
+        foreach (var node in Validators.Select(static machine => machine.Ledger.Node).Where(static node => node.IsUp))
+            node.System!.ActorSelection("/user/consensus").Tell(submit, ActorRefs.NoSender);
     }
 
     public override Task ChooseVictimAsync() => ChooseVictimAsync(spared: null);
