@@ -13,7 +13,7 @@ public sealed partial class ScriptTests : IDisposable
     const string Linters = "type ruff mypy shellcheck npm git";
 
     /// <summary>These produce files and check nothing.</summary>
-    static readonly string[] Generators = ["eng/plot-market.py", "eng/release/licence_texts.py"];
+    static readonly string[] Generators = ["eng/plot-launch.py", "eng/plot-market.py", "eng/release/licence_texts.py"];
 
     readonly string _folder = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
