@@ -25,10 +25,12 @@ public sealed class PaymentsCampaignTests
         var scenario = Shipped with { Level = level, UpgradeShare = 0 };
 
         var result = new Campaign(scenario, _catalog) { Double = 0 }
-            .Run(1, (ulong)Tier.Count(fast: 1, all: 1, soak: 50));
+            .Run(1, (ulong)Tier.Count(fast: 1, all: 2, soak: 50));
 
         Assert.All(result.Runs, run => Assert.True(run.Failure is null, run.Failure?.Report));
-        Assert.Empty(result.NeverHit.Where(name => level == ChainLevel.Highest || name != WalletPayments.Combined));
+        // About one seed in three reverts no payment.
+        Assert.DoesNotContain(result.NeverHit, name => (Tier.IsSoak || name != WalletPayments.Reverted)
+            && (level == ChainLevel.Highest || name != WalletPayments.Combined));
     }
 
     [Fact]
