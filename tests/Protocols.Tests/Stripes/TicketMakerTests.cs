@@ -121,7 +121,7 @@ public sealed class TicketMakerTests
                 _escrow = _escrow with { Tickets = _escrow.Tickets with { Units = _escrow.Tickets.Units + Quil } };
                 continue;
             }
-            var fee = EscrowPayment.HighestFees(Profile).Of(offer);
+            var fee = Profile.FeesAt(0, ChainLevel.Highest).Of(offer);
             Assert.InRange(offer.Bond,
                 Profile.Market.OfferBond(offer.SizeBytes, BondPerTiB), _escrow.Bond + _escrow.Available - fee);
             (_offer, _escrow) = (offer, _escrow with { Bond = offer.Bond, FeesPaid = _escrow.FeesPaid + fee });
