@@ -21,6 +21,9 @@ sealed class TicketWorkload
 
     const int Miners = 5;
 
+    /// <summary>A frame is still in memory when it becomes final, where the check of payments looks for it.</summary>
+    const int ReelFrames = 64;
+
     static readonly MarketVote Vote = new(FairLaunch.SuggestedBond);
 
     readonly World _world;
@@ -47,7 +50,7 @@ sealed class TicketWorkload
         : settings with
         {
             Chain = settings.Chain with { IsFairLaunch = true, ChargesFees = true },
-            ReelFrames = HouseSettings.FastAging.ReelFrames,
+            ReelFrames = ReelFrames,
             SnapshotFrames = HouseSettings.FastAging.SnapshotFrames,
         };
 
