@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Proving;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
