@@ -72,7 +72,9 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
     async Task<Checked> CheckAsync(Instant now)
     {
         var view = await _ports.Holder.Ask<HolderProcessView>(new GetHolderView(), AskTimeout);
-        if (!PayToPlan.Allows(view.Market?.State) || await _ports.FindWallet() is not { } wallet)
+        // An offer can stand while tickets still earn the rest of its bond.
+        if (view.Market?.NeededUnits > 0 || !PayToPlan.Allows(view.Market?.State)
+            || await _ports.FindWallet() is not { } wallet)
             return new("it sends nothing without an offer, because its money may be needed for the bond, or be it");
         var book = await _ports.Payer.ReadAsync();
         if (!book.IsOk)
