@@ -39,7 +39,7 @@ sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profil
         _ => false,
     };
 
-    /// <summary>Credits the pools with their shares of the frame's reward. This precedes the frame's requests.</summary>
+    /// <summary>Credits the pools with their shares of a frame's reward. This precedes its requests.</summary>
     public void Credit(FrameReward reward)
     {
         if (reward.Provers.FirstOrDefault(static prover => prover.Prover == DealPool.Address) is { } pool)
