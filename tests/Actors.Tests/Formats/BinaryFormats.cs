@@ -74,6 +74,7 @@ static class BinaryFormats
         ["deal.bill"] = OfFields(DealBill.Read, bill => bill.Write),
         ["deal.log"] = Of(ReadDealLog),
         ["deal.state"] = Of(bytes => DealState.Decode(bytes), state => state.Encode()),
+        ["holder.payouts"] = Of(bytes => PayoutLog.Decode(bytes), log => log.Encode()),
         ["logs.lines"] = Of(bytes => new LogBatch(default, "", 0, 0, bytes).Entries(),
             entries => LogBatch.Of(default, "", entries).Payload, isExact: false),
         ["logs.sample"] = Of(bytes => new { Sample = AppSample.Decode(bytes) }, read => read.Sample!.Value.Encode()),

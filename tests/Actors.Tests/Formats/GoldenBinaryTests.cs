@@ -32,6 +32,11 @@ public sealed class GoldenBinaryTests
             new(1, 2, "", 3, "text", null),
             new(4, 5, "call", 6, "é", new("GET /", CallOutcome.Trap, "detail", TimeSpan.FromSeconds(7), 8, 9, 500)),
         }),
+        ("holder.payouts", PayoutLog.Empty.Observe(new(
+            new(8, new(9), MarketState.None.Summary) { Chain = new(1) },
+            new(default) { RentEarned = 2, EmissionEarned = 7, Vouchers = new(3, 4, 0, 0, 0, 0) }, null,
+            [new(default, default, 0, 0, 0) { Challenge = new(6, default, default, default, true) }], [])
+        { Validator = new(default, default, []) { Pay = new() { ForVotes = new(0, 5) } } }, MarketTerms.Devnet)),
         ("logs.sample", new AppSample(1, 2, 3, 4, 5, 6, 7, 8).Encode()),
         ("app.object-list", Protocols.Services.Apps.ObjectList.Encode([new("db/a", 2, false), new("db/b", 3, true)])),
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),

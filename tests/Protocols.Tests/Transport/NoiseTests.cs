@@ -81,6 +81,23 @@ public sealed class NoiseTests
         Assert.False(responder.TryWrite([], new ArrayBufferWriter<byte>()));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_system_without_the_cipher_talks_to_one_that_has_it(bool senderLacksIt)
+    {
+        using NoiseCipher sender = new(Secret(1), 7, senderLacksIt), receiver = new(Secret(1), 7, !senderLacksIt);
+        foreach (var length in (int[])[0, 1, 1_000])
+        {
+            byte[] plain = [.. Enumerable.Range(0, length).Select(static at => (byte)(at % 251))];
+            byte[] buffer = [.. plain, .. new byte[NoiseCipher.TagBytes + 3]];
+            sender.Encrypt(buffer.AsSpan(0, length), buffer, [9]);
+            Assert.True(receiver.TryDecrypt(buffer.AsSpan(..^3), buffer, [9]));
+            Assert.Equal(plain, buffer[..length]);
+        }
+        Assert.False(receiver.TryDecrypt(new byte[17], new byte[1]));
+    }
+
     [Fact]
     public void The_last_nonce_is_not_used()
     {
