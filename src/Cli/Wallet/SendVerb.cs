@@ -1,6 +1,7 @@
 using QuilActors.Cli.Token;
 using QuilActors.Host.Wallets;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -81,9 +82,10 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
             Print(parsed, new PaymentView(to, units, fee, IsFinal: false, null, null, false));
             return;
         }
+        var replacement = ReplacementOf(parsed, key, session.Link.Coins.Escrow);
         await ConfirmAsync(parsed, $"{Units.FineQuil(units)} to {to}, for a fee of {Units.FineQuil(fee)}", cancel);
-        if (!key.SignsFor(session.Link.Coins.Escrow))
-            await TakeOverAsync(parsed, session, key, cancel);
+        if (replacement is not null)
+            await TakeOverAsync(session, key, replacement, cancel);
         using var placed = await sends.PlaceAsync(goal, cancel);
         session.Say("waiting until the payment is final ...");
         Report(parsed, session, placed with { Order = await FollowAsync(session, placed.Order, cancel) });
@@ -121,10 +123,12 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
             throw new CliException(ExitCode.Failed, "Declined", "nothing was sent");
     }
 
-    async Task TakeOverAsync(ParseResult parsed, WalletSession session, WalletKey key, CancellationToken cancel)
+    /// <returns>Null if the market takes the key's signature already.</returns>
+    ReplaceKey? ReplacementOf(ParseResult parsed, WalletKey key, Escrow escrow)
     {
-        var (link, coins) = (session.Link, session.Link.Coins);
-        var request = key.TakeOver(coins.Escrow) ?? throw new CliException(ExitCode.Denied, "OtherKey",
+        if (key.SignsFor(escrow))
+            return null;
+        var request = key.TakeOver(escrow) ?? throw new CliException(ExitCode.Denied, "OtherKey",
             "nothing was sent, because the account has got another key since this wallet was restored",
             "run `quil wallet restore --name NEW --market FILE` with the owner's present words");
         if (!parsed.GetValue(_takeOver))
@@ -134,6 +138,12 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
                 "if they are lost and no holder has the account's data, add --take-over; otherwise pay at a member, "
                 + "or use `quil account restore`");
         }
+        return request;
+    }
+
+    static async Task TakeOverAsync(WalletSession session, WalletKey key, ReplaceKey request, CancellationToken cancel)
+    {
+        var (link, coins) = (session.Link, session.Link.Coins);
         if (await link.SubmitAsync(request, key).WaitAsync(cancel) is { } refusal)
             throw NotSent(refusal);
         session.Say("waiting until the market has this wallet's key ...");

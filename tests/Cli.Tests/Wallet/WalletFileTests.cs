@@ -1,5 +1,6 @@
 using QuilActors.Cli.Accounts;
 using QuilActors.Cli.Shell;
+using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Host.Wallets;
