@@ -13,6 +13,36 @@ public sealed class MainnetHouseTests
 {
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>The profile's own pulse would take 35 s on these machines.</summary>
+    [Fact]
+    public void A_calibrated_mainnet_keeps_its_slots_on_slow_machines_and_outlives_one_member_of_four()
+    {
+        using var world = World.Create(1);
+        world.Net.Default = Link.Wan;
+        HouseNetwork.Build(world, 4, new HouseSettings
+        {
+            Chain = ConsensusProfile.Mainnet.Calibrated(230_000),
+            SquaringTime = TimeSpan.FromMicroseconds(30.4),
+            Dials = 3,
+        });
+        world.Run(TimeSpan.FromSeconds(3));
+        Assert.StartsWith("computing the first pulse", Status().Reason, StringComparison.Ordinal);
+
+        world.Run(TimeSpan.FromMinutes(5));
+        var before = Status();
+        Assert.InRange(before.Head!.Number, 28UL, 36UL);
+        Assert.InRange(before.MasterNumber, 30UL, 40UL);
+        Assert.InRange(before.Head.Difficulty, 225_000u, 235_000u);
+
+        world.At(world.Now).Crash(world.Nodes[3]);
+        world.Run(TimeSpan.FromMinutes(7));
+        Assert.True(Status().Finality!.Final.Number > before.Head.Number);
+
+        ChainStatus Status() => world.Await(
+            () => ((HouseView)world.Nodes[0].View!).Actors.Consensus.Ask<ChainStatus>(GetChainStatus.Instance, AskMax),
+            2 * AskMax);
+    }
+
     /// <summary>A delay proof takes 9 s here, longer than the least spacing, and no coin is there at first.</summary>
     [Fact]
     public void Whole_nodes_of_a_mainnet_prove_chunks_and_index_in_time_and_pay_with_fees()
