@@ -75,7 +75,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
         // An offer can stand while tickets still earn the rest of its bond.
         if (view.Market?.NeededUnits > 0 || !PayToPlan.Allows(view.Market?.State)
             || await _ports.FindWallet() is not { } wallet)
-            return new("it sends nothing without an offer, because its money may be needed for the bond, or be it");
+            return new("it sends nothing without an offer, so that the money for its bond stays here");
         var book = await _ports.Payer.ReadAsync();
         if (!book.IsOk)
             return Checked.Failed(book.Failure);
