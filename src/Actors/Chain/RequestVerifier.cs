@@ -24,14 +24,22 @@ sealed record VerifyRequests(IReadOnlyList<Request> Requests, object Then);
 /// not wait behind a burst of gossip.</summary>
 sealed class RequestVerifier : ReceiveActor
 {
+    readonly List<(SignedCandidate Signed, IActorRef Topic)> _passed = [];
+
     RequestVerifier(VerifiedRequests verified)
     {
         Receive<Candidate>(candidate =>
         {
             if (Canonical.TryRead<Request>(candidate.Data.Span, out var request) && verified.IsSigned(request))
-                Context.Parent.Forward(new SignedCandidate(candidate, request));
+                PassOn(new SignedCandidate(candidate, request));
             else
                 Sender.Tell(new Validated(candidate.Ticket, Verdict.Reject));
+        });
+        Receive<Flush>(_ =>
+        {
+            foreach (var (signed, topic) in _passed)
+                Context.Parent.Tell(signed, topic);
+            _passed.Clear();
         });
         Receive<SubmitRequest>(submit =>
         {
@@ -50,4 +58,15 @@ sealed class RequestVerifier : ReceiveActor
 
     public static Props Props(VerifiedRequests verified)
         => NodeProps.Of(() => new RequestVerifier(verified)).WithDispatcher(NodeSystem.PinnedDispatcher);
+
+    /// <summary>Waits for the candidates that are already in the mailbox, so that a burst shares the wakeups of threads
+    /// and the RPCs that forward it.</summary>
+    void PassOn(SignedCandidate signed)
+    {
+        if (_passed.Count == 0)
+            Self.Tell(new Flush());
+        _passed.Add((signed, Sender));
+    }
+
+    sealed record Flush;
 }

@@ -136,6 +136,15 @@ public sealed class BurstTests
     }
 
     [Fact]
+    public void The_outputs_of_a_payment_and_the_change_of_its_fee_count_as_new_coins()
+    {
+        var pay = new Pay([TestChain.Fill(1)], [.. Enumerable.Repeat(new PayOutput(_payer.Address, 1), 7)]);
+        var request = _market.Sign(_payer, pay);
+        Assert.Equal(7, CoinRules.NewCoinsOf(request));
+        Assert.Equal(8, CoinRules.NewCoinsOf(request with { FeeCoin = TestChain.Fill(2), Fee = 1 }));
+    }
+
+    [Fact]
     public void A_frame_knows_its_size_without_encoding_its_requests()
     {
         var frame = Chain.Make(_market.Head, TestChain.Body(Transfers(3)));
