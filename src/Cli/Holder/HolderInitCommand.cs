@@ -85,7 +85,7 @@ sealed class HolderInitCommand(CliContext context)
             SettingsFile.Write(copy, network);
         if (market is not null && expiry is null)
             ExplainOffer(parsed, files, market);
-        if (market is not null && restored is null)
+        if (market is not null && expiry is null && restored is null)
             _words.Show(parsed, files, isNew);
         if (files.IsListening && IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
             context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
