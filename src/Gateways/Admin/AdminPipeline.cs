@@ -42,8 +42,8 @@ sealed class AdminPipeline(
         app.Use(CheckCallerAsync);
     }
 
-    /// <summary>The whole pipeline, for a server without the routing middleware. Its paths have no parameters.
-    /// </summary>
+    /// <summary>The whole pipeline, for a server without the routing middleware. Its only path parameter is a
+    /// final <c>{id}</c>.</summary>
     /// <param name="rest">Handles the requests that match no route.</param>
     public RequestDelegate Handler(IEnumerable<AdminHandler> handlers, RequestDelegate rest)
     {
@@ -53,7 +53,6 @@ sealed class AdminPipeline(
         {
             var path = $"{http.Request.Path}".TrimEnd('/');
             var last = path.LastIndexOf('/') + 1;
-            // The only template is an id at the end of a path.
             if (!endpoints.TryGetValue((http.Request.Method, path), out var endpoint)
                 && endpoints.TryGetValue((http.Request.Method, path[..last] + "{id}"), out endpoint))
                 http.Request.RouteValues["id"] = path[last..];
