@@ -42,11 +42,9 @@ static class MarketSource
 
     static async Task<string> DownloadAsync(Uri url, CancellationToken cancel)
     {
-        // The handler never follows a redirect from HTTPS to HTTP.
         using var handler = new SocketsHttpHandler
         {
-            AllowAutoRedirect = url.Scheme == Uri.UriSchemeHttps,
-            MaxAutomaticRedirections = RedirectsMax,
+            AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.All,
             UseProxy = !url.IsLoopback,
             ConnectCallback = Connector.OpenAsync,
@@ -54,8 +52,21 @@ static class MarketSource
         // Leaves room for a file that was saved as UTF-16.
         using var http = new HttpClient(handler)
         { Timeout = Timeout, MaxResponseContentBufferSize = sizeof(char) * MarketFile.BytesMax };
-        using var reader = new StreamReader(new MemoryStream(await http.GetByteArrayAsync(url, cancel)));
-        return await reader.ReadToEndAsync(cancel);
+        for (var redirects = 0; ; redirects++)
+        {
+            using var response = await http.GetAsync(url, cancel);
+            if ((int)response.StatusCode / 100 != 3 || response.Headers.Location is not { } next
+                || redirects == RedirectsMax)
+            {
+                using var reader = new StreamReader(
+                    await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync(cancel));
+                return await reader.ReadToEndAsync(cancel);
+            }
+            var target = new Uri(url, next);
+            url = target.Scheme == Uri.UriSchemeHttps
+                || (url.IsLoopback && target is { Scheme: "http", IsLoopback: true })
+                ? target : throw new HttpRequestException("it redirects to a URL without HTTPS");
+        }
     }
 
     static Uri RequireSecure(Uri? url) => url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true } ? url

@@ -18,6 +18,10 @@ static class Units
     public static string FineQuil(UInt128 units) => units >= UnitsPerQuil / 100 ? Quil(units)
         : string.Create(CultureInfo.InvariantCulture, $"{(decimal)units / UnitsPerQuil:0.0000######} QUIL");
 
+    /// <summary>Like <see cref="Quil"/>, with all decimals that are not zero, as for a payment.</summary>
+    public static string ExactQuil(UInt128 units) => string.Create(CultureInfo.InvariantCulture,
+        $"{units / UnitsPerQuil}{(decimal)(units % UnitsPerQuil) / UnitsPerQuil:.0000########} QUIL");
+
     /// <summary>Date and time in the local time zone, as the dashboard shows them.</summary>
     public static string Time(Instant time) => Time(time, TimeZoneInfo.Local);
 

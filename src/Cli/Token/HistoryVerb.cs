@@ -10,8 +10,8 @@ static class HistoryVerb
             new("FRAME", entry => $"{entry.Frame}", Right: true),
             new("SEEN", entry => print.Time(entry.Seen)),
             new("WHAT", entry => entry.Kind),
-            new("AMOUNT", entry => entry.Units == 0 ? "-" : Units.FineQuil(entry.Units), Right: true),
-            new("FEE", entry => entry.FeeUnits == 0 ? "-" : Units.FineQuil(entry.FeeUnits), Right: true),
+            new("AMOUNT", entry => entry.Units == 0 ? "-" : Units.ExactQuil(entry.Units), Right: true),
+            new("FEE", entry => entry.FeeUnits == 0 ? "-" : Units.ExactQuil(entry.FeeUnits), Right: true),
             new("DETAIL", DetailOf));
         if (history.Dropped > 0)
             context.Say(parsed, $"{history.Dropped} older entries are no longer kept");
@@ -24,7 +24,7 @@ static class HistoryVerb
         { To: { } to } => $"to {to}",
         { Order: { } order } => $"order {order}",
         { Kind: "funded" } => "into the escrow",
-        { Kind: "spent" } => "by a request that is no traced order of this wallet",
+        { Kind: "spent" } => "as by another copy of this key, whose change is listed as received",
         _ => "",
     };
 }

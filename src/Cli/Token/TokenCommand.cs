@@ -113,7 +113,10 @@ static class TokenCommand
     /// <summary>An amount in QUIL as exact units: 1 QUIL has 8,000,000,000.</summary>
     internal static UInt128 Amount(string text)
     {
-        if (decimal.TryParse(text.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
+        var number = text.Trim();
+        if (number.EndsWith("QUIL", StringComparison.OrdinalIgnoreCase))
+            number = number[..^4].TrimEnd();
+        if (decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
             && quil > 0 && quil < decimal.MaxValue / Emission.UnitsPerQuil
             && quil * Emission.UnitsPerQuil is var units && units == decimal.Truncate(units))
             return (UInt128)units;

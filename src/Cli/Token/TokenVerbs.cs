@@ -93,14 +93,14 @@ sealed class TokenVerbs(
         await PayeeAsync(to);
         var quote = await CallAsync(QuoteRoute(units));
         context.Printer(parsed).One(quote, PaymentJson.Default.QuoteView,
-            ("amount", Units.FineQuil(quote.Units)), ("fee", FeeOf(quote)));
+            ("amount", Units.ExactQuil(quote.Units)), ("fee", FeeOf(quote)));
     }
 
     /// <param name="units">Null for everything.</param>
     public async Task TransferAsync(string to, UInt128? units, bool asks, bool untilFinal)
     {
         var (payee, quote) = (await PayeeAsync(to), await TryQuoteAsync(units));
-        var amount = (quote?.Units ?? units) is { } known ? Units.FineQuil(known) : "everything";
+        var amount = (quote?.Units ?? units) is { } known ? Units.ExactQuil(known) : "everything";
         if (quote is not null && (quote.FeeUnits > 0 || units is null))
             context.Say(parsed, $"the payee gets {amount}; the fee is {FeeOf(quote)}");
         if (asks && !isOnMarket
@@ -265,7 +265,7 @@ sealed class TokenVerbs(
         "the node is of version 0.6.0 or older, which keeps no orders on a market and cannot prove a payment there",
         "upgrade the node, or use the program of its version");
 
-    static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.FineQuil(quote.FeeUnits);
+    static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.ExactQuil(quote.FeeUnits);
 
     static string Outcome(OrderView order) => $"in frame {order.Frame}{(order.IsFinal ? "" : ", not final yet")}"
         + (order.FeeUnits is { } fee ? $", for a fee of {fee} units" : "");

@@ -1,10 +1,12 @@
 using QuilActors.Cli.Token;
 using QuilActors.Host.Wallets;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Wallet;
 
@@ -74,8 +76,10 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
             if (earlier is not null && await ContinueAsync(parsed, session, earlier, cancel))
                 return;
         }
+        await RequireAddressAsync(parsed, session, goal.To, cancel);
         var quoted = await session.Link.QuoteAsync(goal).WaitAsync(cancel);
-        var (units, fee) = quoted.Quote ?? throw NotSent(quoted.Failure!);
+        var (units, fee) = quoted.Quote ?? throw NotSent(
+            $"{quoted.Failure}; the wallet has {Units.ExactQuil(session.Link.Coins.Units)} in coins");
         var to = CoinAddress.Format(goal.To, session.Wallet.Chain);
         if (isDryRun)
         {
@@ -83,12 +87,27 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
             return;
         }
         var replacement = ReplacementOf(parsed, key, session.Link.Coins.Escrow);
-        await ConfirmAsync(parsed, $"{Units.FineQuil(units)} to {to}, for a fee of {Units.FineQuil(fee)}", cancel);
+        var payee = goal.To == ChainHashes.AddressOf(session.Wallet.Record.Owner) ? "this wallet itself" : to;
+        await ConfirmAsync(
+            parsed, $"{Units.ExactQuil(units)} to {payee}, for a fee of {Units.ExactQuil(fee)}", cancel);
         if (replacement is not null)
             await TakeOverAsync(session, key, replacement, cancel);
         using var placed = await sends.PlaceAsync(goal, cancel);
         session.Say("waiting until the payment is final ...");
         Report(parsed, session, placed with { Order = await FollowAsync(session, placed.Order, cancel) });
+    }
+
+    /// <summary>Keys are shown in hex too, and nobody could spend what is sent to one.</summary>
+    async Task RequireAddressAsync(ParseResult parsed, WalletSession session, Bytes32 to, CancellationToken cancel)
+    {
+        if (to.IsZero)
+            throw new CliException(ExitCode.Usage, "BadId", "nobody owns the address that is all zeros");
+        if (Bytes32.TryParse(parsed.GetValue(_to)!.Trim(), out _)
+            && await session.Link.IsKnownKeyAsync(to).WaitAsync(cancel))
+        {
+            throw new CliException(ExitCode.Usage, "BadId", "this is the public key of a holder or an account",
+                $"its address is {CoinAddress.Format(ChainHashes.AddressOf(to), session.Wallet.Chain)}");
+        }
     }
 
     /// <returns>False if the earlier order has failed, so that the payment must still be made.</returns>
@@ -173,7 +192,7 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
 
     void Print(ParseResult parsed, PaymentView view) => context.Printer(parsed).One(
         view, WalletJson.Default.PaymentView,
-        (view.IsFinal ? "paid" : "amount", Units.FineQuil(view.Units)), ("to", view.To),
-        ("fee", Units.FineQuil(view.FeeUnits)),
+        (view.IsFinal ? "paid" : "amount", Units.ExactQuil(view.Units)), ("to", view.To),
+        ("fee", Units.ExactQuil(view.FeeUnits)),
         view.IsFinal ? ("final", $"in frame {view.Frame}") : ("dry run", "nothing was sent"));
 }

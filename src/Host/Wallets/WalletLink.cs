@@ -4,6 +4,7 @@ using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Wallets;
 
@@ -71,6 +72,11 @@ sealed class WalletLink
         var (quote, failure) = await _payer.QuoteAsync(_money, goal);
         return (quote, failure);
     }
+
+    /// <summary>Whether the market has money that these bytes own as a public key.</summary>
+    public async Task<bool> IsKnownKeyAsync(Bytes32 key)
+        => (await _money.Client.HolderAsync(key, [])).Value is { } position
+            && (position.Coins.Count > 0 || position.Escrow.Balance > 0 || position.Escrow.Bond > 0);
 
     /// <summary>After a failure, nothing is stored or sent.</summary>
     public async Task<(TrackedOrder? Order, string? Failure)> PlaceAsync(OrderGoal goal)

@@ -70,7 +70,8 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
         // The last two are thrown for half of a surrogate pair.
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {
-            throw new GenesisException($"not valid JSON: {e.Message}");
+            throw new GenesisException(text.AsSpan().TrimStart().StartsWith('<')
+                ? "not valid JSON, but a web page" : $"not valid JSON: {e.Message}");
         }
     }
 

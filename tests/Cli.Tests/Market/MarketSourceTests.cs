@@ -22,7 +22,8 @@ public sealed class MarketSourceTests : IAsyncLifetime
         _server = builder.Build();
         _server.Run(http =>
         {
-            http.Response.StatusCode = _published.Status;
+            http.Response.StatusCode = http.Request.Query["to"].Count > 0 ? 302 : _published.Status;
+            http.Response.Headers.Location = http.Request.Query["to"];
             return http.Response.WriteAsync(_published.Text);
         });
         return _server.StartAsync();
@@ -49,7 +50,7 @@ public sealed class MarketSourceTests : IAsyncLifetime
 
     [Theory]
     [InlineData(404, 1, "404")]
-    [InlineData(200, 1, "not valid JSON")]
+    [InlineData(200, 1, "a web page")]
     [InlineData(200, 100_000, "cannot be fetched")]
     public async Task A_bad_answer_is_named_without_the_query(int status, int length, string expected)
     {
@@ -58,6 +59,15 @@ public sealed class MarketSourceTests : IAsyncLifetime
         Assert.Contains(expected, error);
         Assert.DoesNotContain("secret", error);
         Assert.Empty(Directory.GetFileSystemEntries(_root));
+    }
+
+    [Theory]
+    [InlineData("/market.json", ExitCode.Ok)]
+    [InlineData("ftp://127.0.0.1/market.json", ExitCode.Unavailable)]
+    public async Task A_redirect_is_followed_only_to_a_safe_URL(string target, int exit)
+    {
+        Publish("market", 1);
+        Assert.Equal(exit, (await InitAsync($"{Url}&to={target}")).Exit);
     }
 
     [Fact]

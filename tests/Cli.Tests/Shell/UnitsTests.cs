@@ -14,6 +14,12 @@ public sealed class UnitsTests
         => Assert.Equal(text, Units.Quil(UInt128.Parse(units, System.Globalization.CultureInfo.InvariantCulture)));
 
     [Theory]
+    [InlineData(8_000_000_000, "1.0000 QUIL")]
+    [InlineData(987_600_000, "0.12345 QUIL")]
+    [InlineData(1, "0.000000000125 QUIL")]
+    public void A_payment_is_shown_exactly(ulong units, string text) => Assert.Equal(text, Units.ExactQuil(units));
+
+    [Theory]
     [InlineData(0, "0 B")]
     [InlineData(1023, "1023 B")]
     [InlineData(1536, "1.5 KiB")]

@@ -75,6 +75,8 @@ public sealed class TokenCommandTests : IDisposable
     [InlineData(" 0.000000000125 ", "1")]
     [InlineData("2000000000", "16000000000000000000")]
     [InlineData("1,5", null)]
+    [InlineData("0.5000 QUIL", "4000000000")]
+    [InlineData("QUIL", null)]
     [InlineData("-1", null)]
     [InlineData("0", null)]
     [InlineData("1e3", null)]

@@ -99,6 +99,7 @@ public sealed class WalletNetworkTests : IAsyncLifetime
         await Member.OkAsync($"token transfer {status["market"]!["chainAddress"]} 103");
         await UntilAsync(user, "holder status", static view => ReasonIn(view) == NoDeals.NoAccounts);
         await UntilAsync(user, "wallet balance", static view => UnitsOf(view) == 3 * Quil);
+        Assert.Equal(ExitCode.Usage, (await user.RunAsync($"wallet send {status["key"]} 1")).Exit);
         await user.OkAsync($"wallet restore --market {Market} --name holder", await user.OkAsync("holder phrase"));
         await UntilAsync(user, "wallet balance --name holder",
             static view => (UnitsOf(view), UnitsOf(view, "lockedUnits")) == (0, 100 * Quil));
