@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;

@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Tests.Consensus;

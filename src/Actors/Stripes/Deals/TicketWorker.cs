@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Systems;
@@ -14,6 +15,7 @@ sealed record TicketTried(TicketTry? Try = null, Ticket? Winner = null);
 
 /// <summary>One core that computes each <see cref="TicketTry"/> at a low priority. A message is one step, so it stops
 /// promptly.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "PostStop disposes of the run.")]
 sealed class TicketWorker : ReceiveActor
 {
     readonly Lazy<VdfArithmetic> _arithmetic;

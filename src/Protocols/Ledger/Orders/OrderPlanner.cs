@@ -37,7 +37,7 @@ sealed class OrderPlanner(BranchView view, IReadOnlyList<OrderStep> steps)
         return ([order], request is null ? [] : [request]);
     }
 
-    (List<TrackedOrder>? Orders, PricedRequest? Pay) Combine(List<TrackedOrder> due, Funds free)
+    static (List<TrackedOrder>? Orders, PricedRequest? Pay) Combine(List<TrackedOrder> due, Funds free)
     {
         var (orders, left) = (new List<TrackedOrder>(), free.CoinUnits);
         PricedRequest? pay = null;
