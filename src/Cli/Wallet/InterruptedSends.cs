@@ -18,6 +18,11 @@ sealed class InterruptedSends(WalletSession session)
 
     readonly SendMarks _marks = new(session.Wallet);
 
+    /// <summary>Whether an earlier command has placed this payment, and has reported neither outcome.</summary>
+    public static async Task<bool> HasUnreportedAsync(WalletFolder wallet, OrderGoal goal)
+        => (await WalletLink.ReadAsync(wallet)).Orders
+            .Any(order => Repeats(goal, order) && !new SendMarks(wallet).IsReported(order.Id));
+
     public static bool IsRecent(TrackedOrder order) => MarketVisit.Now - order.Placed < RepeatWindow;
 
     public string Describe(TrackedOrder order) => $"the payment of {AmountOf(order)} to "
@@ -36,13 +41,20 @@ sealed class InterruptedSends(WalletSession session)
         {
             if (_marks.TryTake(order.Id) is not { } mark)
                 continue;
-            if (adopted is null && order.Goal!.Equals(repeated) && order.Status != OrderStatus.Failed)
+            if (adopted is null && Repeats(repeated, order))
             {
+                _marks.SetContinued(order.Id);
                 adopted = new FollowedOrder(order, mark, WasInterrupted: true);
                 continue;
             }
             using (mark)
                 Report(order, mark);
+        }
+        if (adopted is null && orders.FirstOrDefault(
+            order => Repeats(repeated, order) && _marks.IsContinued(order.Id)) is { } taken)
+        {
+            throw new CliException(ExitCode.Timeout, "Continued", $"another command is continuing {Describe(taken)}",
+                "let it finish; a further payment needs --again");
         }
         return adopted;
     }
@@ -56,8 +68,11 @@ sealed class InterruptedSends(WalletSession session)
         return new FollowedOrder(order, _marks.TakeNew(order.Id), WasInterrupted: false);
     }
 
+    static bool Repeats(OrderGoal? goal, TrackedOrder order)
+        => order.Goal!.Equals(goal) && order.Status != OrderStatus.Failed;
+
     static string AmountOf(TrackedOrder order)
-        => order.Units == 0 && order.Goal!.Kind == GoalKind.PayAll ? "all money" : Units.FineQuil(order.Units);
+        => order.Units == 0 && order.Goal!.Kind == GoalKind.PayAll ? "all money" : Units.ExactQuil(order.Units);
 
     void Report(TrackedOrder order, SendMark mark)
     {

@@ -29,7 +29,10 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
     public static CliException NotSent(string reason)
         => new(ExitCode.Conflict, "NotSent", $"nothing was sent: {reason}", "see `quil wallet balance`");
 
-    public Command Build() => Verb.Plain("send", "Pay an address, and wait until that is proved", (parsed, cancel) =>
+    public Command Build() => Verb.Plain("send", "Pay an address, and wait until that is proved", RunAsync,
+        _to, _amount, _all, _yes, _dryRun, _again, _takeOver, choice.Option);
+
+    async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var wallet = choice.Existing(parsed);
         var to = AddressInput.Parse(parsed.GetValue(_to)!, wallet.Chain);
@@ -41,9 +44,19 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
         };
         MarketVisit.RequireSodium();
         var key = wallet.ReadKey();
-        return WalletSession.RunAsync(
-            context, parsed, wallet, session => SendAsync(parsed, session, key, goal, cancel), cancel);
-    }, _to, _amount, _all, _yes, _dryRun, _again, _takeOver, choice.Option);
+        try
+        {
+            return await WalletSession.RunAsync(
+                context, parsed, wallet, session => SendAsync(parsed, session, key, goal, cancel), cancel);
+        }
+        catch (MarketUnavailableException e)
+        {
+            // Its usual exit code tells a script that it may pay in another way.
+            if (await InterruptedSends.HasUnreportedAsync(wallet, goal))
+                throw new CliException(ExitCode.Timeout, "Timeout", e.Message, Continue);
+            throw;
+        }
+    }
 
     static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 

@@ -99,7 +99,9 @@ sealed class SetupVerbs(CliContext context, WalletChoice choice)
         if (!own.HasMoney)
         {
             context.Complain("warning: these words have no money on this market; if you expected some, compare every "
-                + "word and check the market (one mistake in 256 passes the checksum)");
+                + "word and check the market (one mistake in 256 passes the checksum)\n"
+                + "They are stored as a wallet's key. If they are an account's, delete that wallet's folder, and "
+                + "restore them with --of account.");
         }
         else if (account.HasMoney && !found.AreReplaced)
         {

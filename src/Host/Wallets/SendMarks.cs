@@ -9,6 +9,8 @@ namespace QuilActors.Host.Wallets;
 /// fills once it has reported the outcome.</summary>
 sealed class SendMarks(WalletFolder wallet)
 {
+    const string Continued = ".continued";
+
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50), Patience = TimeSpan.FromMinutes(5);
 
     readonly string _folder = Path.Combine(wallet.Folder, "sends");
@@ -32,21 +34,28 @@ sealed class SendMarks(WalletFolder wallet)
     /// <returns>Null if a command is following the order, or has reported its outcome.</returns>
     public SendMark? TryTake(long order)
     {
-        var name = order.ToString(CultureInfo.InvariantCulture);
-        if (new FileInfo(Path.Combine(_folder, name)) is { Exists: true, Length: > 0 })
+        if (IsReported(order))
             return null;
-        var file = TryLock(name);
+        var file = TryLock(order.ToString(CultureInfo.InvariantCulture));
         if (file is { Length: 0 })
             return new SendMark(file);
         file?.Dispose();
         return null;
     }
 
+    public bool IsReported(long order) => new FileInfo(PathOf(order)) is { Exists: true, Length: > 0 };
+
+    /// <summary>Whether a repeated command has taken the order over, and has not reported its outcome.</summary>
+    public bool IsContinued(long order) => File.Exists(PathOf(order) + Continued) && !IsReported(order);
+
+    public void SetContinued(long order) => TryLock(Path.GetFileName(PathOf(order)) + Continued)?.Dispose();
+
     /// <summary>Call it after <see cref="EnterAsync"/>, for an order that was placed since.</summary>
     public SendMark TakeNew(long order)
     {
         // A book that was lost may have had an order with this number.
-        File.Delete(Path.Combine(_folder, order.ToString(CultureInfo.InvariantCulture)));
+        File.Delete(PathOf(order));
+        File.Delete(PathOf(order) + Continued);
         return TryTake(order) ?? throw new IOException($"cannot lock the order {order} in {_folder}");
     }
 
@@ -56,10 +65,13 @@ sealed class SendMarks(WalletFolder wallet)
         var kept = orders.Select(static order => order.Id).ToHashSet();
         foreach (var path in Directory.GetFiles(_folder))
         {
-            if (long.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out var id) && !kept.Contains(id))
+            if (long.TryParse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture, out var id)
+                && !kept.Contains(id))
                 File.Delete(path);
         }
     }
+
+    string PathOf(long order) => Path.Combine(_folder, order.ToString(CultureInfo.InvariantCulture));
 
     FileStream? TryLock(string name)
     {

@@ -12,6 +12,7 @@ namespace QuilActors.Host.Wallets;
 /// signature, so a balance seldom needs the passphrase.</summary>
 sealed class WalletLink
 {
+    readonly WalletFolder _wallet;
     readonly MarketWallet _money;
     readonly MarketPayer _payer;
     WalletState? _state;
@@ -20,8 +21,7 @@ sealed class WalletLink
     {
         _money = new MarketWallet(client, wallet.Record.Owner,
             (request, escrow) => wallet.ReadKey() is var key && key.SignsFor(escrow) ? key.Sign(request) : null);
-        var orders = new OrderFile(Path.Combine(wallet.Folder, OrderFile.Name));
-        _payer = new MarketPayer(orders, static () => MarketVisit.Now) { IsAttended = true };
+        (_wallet, _payer) = (wallet, PayerOf(wallet));
         StoreFailure = client.Trust.Checkpoint is { } checkpoint ? wallet.Checkpoints.Save(checkpoint) : null;
     }
 
@@ -52,9 +52,12 @@ sealed class WalletLink
 
     /// <summary>The stored book, which other commands may have changed since the last round.</summary>
     /// <exception cref="SetupException">It cannot be read.</exception>
-    public async Task<OrderBook> ReadAsync()
+    public Task<OrderBook> ReadAsync() => ReadAsync(_wallet);
+
+    /// <summary>The same without a connection.</summary>
+    public static async Task<OrderBook> ReadAsync(WalletFolder wallet)
     {
-        var book = await _payer.ReadAsync();
+        var book = await PayerOf(wallet).ReadAsync();
         return book.Value ?? throw new SetupException(book.Failure!, "the money is safe", SetupFault.Damaged);
     }
 
@@ -88,4 +91,8 @@ sealed class WalletLink
     /// <returns>Null if a node has pooled the request.</returns>
     public Task<string?> SubmitAsync(ReplaceKey request, WalletKey key)
         => _money.Client.SubmitAsync(request, Coins.Head, key.Signer, key.Sign);
+
+    static MarketPayer PayerOf(WalletFolder wallet)
+        => new(new OrderFile(Path.Combine(wallet.Folder, OrderFile.Name)), static () => MarketVisit.Now)
+        { IsAttended = true };
 }

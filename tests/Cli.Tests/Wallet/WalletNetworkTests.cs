@@ -77,6 +77,17 @@ public sealed class WalletNetworkTests : IAsyncLifetime
 
         Assert.Equal(ExitCode.Conflict, (await user.RunAsync($"wallet send {payee} 6")).Exit);
         await PlaceAndQuitAsync(wallet, OrderGoal.Pay(payee, (ulong)Quil));
+        // Only a payment that was never placed may be reported as such while the market is out of reach.
+        wallet.Renew(file with { Nodes = [file.Nodes[0] with { Port = 1 }] }, Path.Combine(user.Home, "missing"));
+        Assert.Equal(ExitCode.Timeout, (await user.RunAsync($"wallet send {payee} 1")).Exit);
+        Assert.Equal(ExitCode.Unavailable, (await user.RunAsync($"wallet send {payee} 2")).Exit);
+        wallet.Renew(file, Market);
+        var marks = new SendMarks(wallet);
+        using (marks.TryTake(1))
+        {
+            marks.SetContinued(1);
+            Assert.Equal(ExitCode.Timeout, (await user.RunAsync($"wallet send {payee} 1")).Exit);
+        }
         Assert.True((bool)(await user.JsonAsync($"wallet send {payee} 1"))["wasInterrupted"]!);
         Assert.Equal(Quil, UnitsOf(await Member.JsonAsync($"token balance {payee}")));
         Assert.Equal([Quil, 5 * Quil],
