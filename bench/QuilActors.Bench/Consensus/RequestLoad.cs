@@ -5,7 +5,6 @@ using QuilActors.Actors;
 using QuilActors.Bench.Gossip;
 using QuilActors.Cli.Shell;
 using QuilActors.Crypto.Sodium;
-using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;

@@ -107,7 +107,8 @@ static class AdminRequest
     {
         for (var reader = new Utf8JsonReader(json); reader.Read();)
         {
-            if (reader.TokenType == JsonTokenType.String && CoinAddress.ChainFault(reader.GetString()!, chain) is { } why)
+            if (reader.TokenType == JsonTokenType.String
+                && CoinAddress.ChainFault(reader.GetString()!, chain) is { } why)
                 throw AdminException.BadRequest(why);
         }
     }

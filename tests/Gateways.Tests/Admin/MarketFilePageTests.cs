@@ -14,7 +14,11 @@ public sealed class MarketFilePageTests
     Func<Task<string?>> _read = static () => Task.FromResult<string?>("first");
 
     public MarketFilePageTests() => _serve = new MarketFilePage(() => _read(), _time).Before(
-        static host => host == "a.example", static http => Task.FromResult(http.Response.StatusCode = PassedOn));
+        static host => host == "a.example", static http =>
+        {
+            http.Response.StatusCode = PassedOn;
+            return Task.CompletedTask;
+        });
 
     [Fact]
     public async Task Requests_share_a_copy_until_it_is_old()

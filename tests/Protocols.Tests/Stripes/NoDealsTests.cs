@@ -36,6 +36,8 @@ public sealed class NoDealsTests
         Assert.Equal((false, null), (NoDeals.NeedsSurvey(ViewOf(holder)), NoDeals.Explain(ViewOf(holder), null)));
     }
 
-    static HolderProcessView ViewOf(TestHolder holder) => HolderViews.Of("h1", holder.Accounts, null, null)
-        with { Market = HolderViews.Of(holder.Accounts, holder.Market, null) };
+    static HolderProcessView ViewOf(TestHolder holder) => HolderViews.Of("h1", holder.Accounts, null, null) with
+    {
+        Market = HolderViews.Of(holder.Accounts, holder.Market, null),
+    };
 }

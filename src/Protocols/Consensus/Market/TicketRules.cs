@@ -52,7 +52,7 @@ static class TicketRules
         var escrow = market.EscrowOf(payee);
         if (escrow.Tickets.Has(ticket))
             return RequestResult.NoChange;
-        return market.With(escrow with { Tickets = escrow.Tickets.With(ticket, pool.PayUnits(terms), frame) })
-            with { Totals = totals with { Tickets = pool.WithTicket(terms) } };
+        var paid = market.With(escrow with { Tickets = escrow.Tickets.With(ticket, pool.PayUnits(terms), frame) });
+        return paid with { Totals = totals with { Tickets = pool.WithTicket(terms) } };
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
