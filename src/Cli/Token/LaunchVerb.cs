@@ -12,11 +12,12 @@ static class LaunchVerb
         var usual = new LaunchProjection();
         var holders = NumberOption.Of("--holders", "holders after a year, each with 2 TiB", 0, CountMax, usual.Holders);
         var cores = NumberOption.Of("--cores", "cores that make tickets after a year", 0, CountMax, usual.Cores);
-        var empty = NumberOption.Of(
-            "--empty-days", "days before the first deal", 0, LaunchProjection.Days - 1, usual.EmptyDays);
+        var empty = DurationOption.In(TimeSpan.FromDays(1), "--empty-for", "days before the first deal",
+            0, LaunchProjection.Days - 1, usual.EmptyDays);
         return Verb.Plain("launch", "Project a new mainnet's first year with and without a fair launch", (parsed, _) =>
         {
-            var year = new LaunchProjection(parsed.GetValue(holders), parsed.GetValue(cores), parsed.GetValue(empty));
+            var year = new LaunchProjection(
+                parsed.GetValue(holders), parsed.GetValue(cores), (int)Math.Round(parsed.GetValue(empty)));
             context.Say(parsed, $"assumed: holders and cores arrive evenly, up to {year.Holders} and {year.Cores}; "
                 + $"no deal for {Units.Count(year.EmptyDays, "day")}; amounts are in QUIL");
             context.Printer(parsed).List([RowOf(year, isFair: false), RowOf(year, isFair: true)],

@@ -19,7 +19,8 @@ public sealed class MishapTests
     static readonly string[] KindsOfFiles =
     [
         "Journal", "Journal's write-ahead log", "Block files", "Packs and segments", "Indexes", "Keys",
-        "Copies of certificates", "State files", "Pieces", "File of orders", "Deal log", "Validator's files",
+        "Copies of certificates", "State files", "Pieces", "File of orders", "Deal log",
+        "Holder's payouts", "Wallet's files", "Validator's files",
         "Backups", "Database", "Temporary copies", "Unpacked files", "Volume's content", "Volume's checkpoint",
         "Volume's replaced content", "Encrypted copies",
     ];
