@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;

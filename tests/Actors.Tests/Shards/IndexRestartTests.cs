@@ -29,16 +29,13 @@ public sealed class IndexRestartTests : IDisposable
         await node.AskAsync(new CreateBucket("docs"));
         await UploadAsync(node, 8, 16);
         await node.AskAsync<ObjectDeleted>(new DeleteObject("docs", "9"));
-        var expected = await DescribeAsync(node);
+        var live = $"LiveBlocks = {(how == "of another journal" ? 15 : 23)},";
+        var expected = await UntilAsync(node, seen => seen.Contains(live, StringComparison.Ordinal));
         Assert.NotEmpty(stored.List("catalog"));
 
         await RestartAsync(node, stored, how == "damaged" ? DamageRows : null);
 
-        // Each owner of a damaged index restarts in its own time.
-        using var limit = new CancellationTokenSource(Hang.Limit);
-        while (how == "damaged" && await DescribeAsync(node) != expected)
-            limit.Token.ThrowIfCancellationRequested();
-        Assert.Equal(expected, await DescribeAsync(node));
+        await UntilAsync(node, seen => seen == expected);
         Assert.Equal([10], await node.ReadAsync("docs", "10"));
     }
 
@@ -54,6 +51,17 @@ public sealed class IndexRestartTests : IDisposable
         meanwhile?.Invoke();
         node.Indexes = indexes;
         node.Start();
+    }
+
+    // Each owner of an index follows the shards, and restarts after damage, in its own time.
+    static async Task<string> UntilAsync(TestNode node, Func<string, bool> isDone)
+    {
+        using var limit = new CancellationTokenSource(Hang.Limit);
+        var seen = await DescribeAsync(node);
+        while (!isDone(seen) && !limit.IsCancellationRequested)
+            seen = await DescribeAsync(node);
+        Assert.True(isDone(seen), seen);
+        return seen;
     }
 
     static async Task<string> DescribeAsync(TestNode node)
