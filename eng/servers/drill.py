@@ -304,8 +304,11 @@ def build_of(program: str) -> Path:
     return next(folder.glob("src/Cli/bin/Release/*/quil"), folder / "quil").parent
 
 
-def isolate() -> None:
-    """Runs this script again in namespaces, whose processes all end with it."""
+def isolate(given_work: Path | None) -> Path:
+    """Runs this script again with --work, in namespaces whose processes all end with it. Only there it returns."""
+    if given_work is not None:
+        require(os.getpid() == 1, "--work is only for the drill's own namespaces")
+        return given_work
     subprocess.run([*QUIL, "version"], check=True, stdout=subprocess.DEVNULL)
     build = build_of(QUIL[-1])
     work = tempfile.mkdtemp(prefix="quil-drill-")
@@ -317,6 +320,7 @@ def isolate() -> None:
     require(done.returncode == 0, f"see {work}")
     if not os.environ.get("KEEP"):
         shutil.rmtree(work)
+    sys.exit()
 
 
 def main() -> None:
@@ -334,12 +338,10 @@ def main() -> None:
         tools = ["named", "dig", "iptables"] if options.outages is not None else ["minio"] if needs_bucket else []
         for tool in ["pebble", "pebble-challtestsrv", *tools]:
             require(shutil.which(tool), f"{tool} is not installed")
-        isolate()
-        return
-    require(os.getpid() == 1, "--work is only for the drill's own namespaces")
+    work = isolate(options.work)
     commands = len(FIRST + DEPLOY + 2 * (INVITE + JOIN) + BACKUP)
     require(commands <= COMMANDS_MAX, f"the guide has {commands} commands")
-    drill = Drill(options.work)
+    drill = Drill(work)
     if options.upgrade_from:
         drill.upgrade(str(build_of(options.upgrade_from)), options.lose_founder)
     elif options.outages is not None:

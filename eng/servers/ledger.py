@@ -7,7 +7,6 @@ system-wide .NET, Pebble, curl, and the packages that `quil server init` would i
                 wallet, which is restored from its words and pays somebody else.
 ../databases/network.py lists the environment variables."""
 import argparse
-import os
 import sys
 from pathlib import Path
 
@@ -61,14 +60,11 @@ def main() -> None:
     parser.add_argument("--pulse-squarings", type=int, default=0, help="with secure; by default they are measured")
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.work is None:
-        isolate()
-        return
-    require(os.getpid() == 1, "--work is only for the drill's own namespaces")
+    work = isolate(options.work)
     if options.part == "secure":
-        secure(options.work, options.pulse_squarings)
+        secure(work, options.pulse_squarings)
     else:
-        mine_and_pay(options.work)
+        mine_and_pay(work)
     say("PASSED")
 
 

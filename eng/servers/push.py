@@ -349,11 +349,8 @@ def main() -> None:
     parser.add_argument("--servers", type=int, choices=(1, 3), default=3)
     parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.work is None:
-        isolate()
-        return
-    require(os.getpid() == 1, "--work is only for the drill's own namespaces")
-    drill, failed = PushDrill(options.work, options.sources.resolve(), options.servers), []
+    work = isolate(options.work)
+    drill, failed = PushDrill(work, options.sources.resolve(), options.servers), []
     if "webhooks" in options.parts:
         say(f"nothing calls {drill.unused_hook['url']} for now")
     for part in (one for one in PARTS if one in options.parts):
