@@ -26,7 +26,7 @@ static class RunCommand
         {
             SpareMemory.LimitArenas();
             var settings = Load();
-            UnlockKeys(settings);
+            UnlockKeys(context, settings);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             if (parsed.GetValue(StopSignals.ExitWithParent))
             {
@@ -70,9 +70,10 @@ static class RunCommand
     }
 
     /// <summary>Refuses a wrong passphrase before the node writes anything.</summary>
-    static void UnlockKeys(NodeSettings settings)
+    static void UnlockKeys(CliContext context, NodeSettings settings)
     {
-        KeyLock.OfProcess = KeyLock.Current;
+        if (context.OwnsProcess)
+            KeyLock.OfProcess = KeyLock.Current;
         KeyLock.Current.Verify(settings.Node.KeyFile);
     }
 

@@ -36,6 +36,9 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     public bool IsInteractive { get; init; } = ReferenceEquals(error, Console.Error)
         && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
 
+    /// <summary>False for commands that share a process, which must leave its static state alone.</summary>
+    public bool OwnsProcess { get; private init; }
+
     /// <summary>Elsewhere, the program is a client of servers.</summary>
     public bool IsOnLinux { get; init; } = OperatingSystem.IsLinux();
 
@@ -103,7 +106,7 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
             if (Console.IsErrorRedirected)
                 Console.SetError(Utf8(Console.OpenStandardError()));
         }
-        return new(Console.Out, Console.Error, System.Environment.GetEnvironmentVariable);
+        return new(Console.Out, Console.Error, System.Environment.GetEnvironmentVariable) { OwnsProcess = true };
 
         static StreamWriter Utf8(Stream stream) => new(stream) { AutoFlush = true };
     }

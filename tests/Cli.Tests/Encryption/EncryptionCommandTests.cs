@@ -186,7 +186,7 @@ public sealed class EncryptionCommandTests : IDisposable
         await WriteAsync(1, Off);
         await MustAsync(["encryption", "lock", .. Right]);
         await MustAsync(["backup", "create", At("backup"), .. Right]);
-        var before = Files();
+        var (before, lockOfProcess) = (Files(), KeyLock.OfProcess);
         string[][] commands =
         [
             ["run"], ["init"], ["env"], ["encryption", "enable"], ["encryption", "unlock"],
@@ -201,6 +201,7 @@ public sealed class EncryptionCommandTests : IDisposable
         }
         Assert.Contains("exit code 3", (await RunAsync("env", "--passphrase-command", "exit 3")).Error);
         Assert.Equal(before, Files());
+        Assert.Same(lockOfProcess, KeyLock.OfProcess);
 
         File.WriteAllText(At("home/keys/access.json"), File.ReadAllText(At("home/keys/access.json"))[..^9]);
         Assert.Equal(ExitCode.Integrity, (await RunAsync(["env", .. Right])).Exit);
