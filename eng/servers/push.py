@@ -225,8 +225,9 @@ class PushDrill(GitDrill):
             for path in apps apps/shop/compose apps/node/source; do
               curl -s --oauth2-bearer {self.token} 127.0.0.1:8599/api/v1/$path | grep 'only deploy its own'
             done
-            /usr/lib/quil/quil app deploy --no-build --name image --endpoint http://127.0.0.1:8599 2>&1 |
-              grep 'may not deploy'"""
+            deploy='/usr/lib/quil/quil app deploy --no-build --name image --endpoint http://127.0.0.1:8599'
+            $deploy 2>&1 | grep 'variables are handed out only once'
+            env -u QUIL_BUILD_VARIABLES $deploy 2>&1 | grep 'may not deploy'"""
         for app in ("node", "other"):
             self.push(app, server_saying("one") | {"build.sh": step})
         held = self.push("other", {"build.sh": "", "app.conf": 'http.hosts = ["www.shop.test"]'}, code=1)
