@@ -58,8 +58,8 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node, IPoolHost
                 sender.Tell(new NotRunning());
                 return true;
             case GetAppsHealth:
-                sender.Tell(new AppsHealth(
-                    Problem(), [.. _disk.Look(), .. _runtime?.Findings.Issues() ?? [], .. hosts.Issues()]));
+                sender.Tell(new AppsHealth(Problem(),
+                    [.. Loading(), .. _disk.Look(), .. _runtime?.Findings.Issues() ?? [], .. hosts.Issues()]));
                 return true;
             case ConfirmNoApps:
                 Background.Pipe(() => HasNoAppsAsync(context.Child("services")), sender, failure: _ => false);
@@ -80,6 +80,11 @@ sealed class AppsStarter(IActorContext context, ServicesSettings node, IPoolHost
     string? Problem() => _runtime is not { } runtime ? null
         : context.Child(Name).IsNobody() ? "this node has stopped following deploys and must be restarted"
         : runtime.Activity.RunnerProblem;
+
+    HealthIssue[] Loading() => _runtime is { Scope.Ports.Directory.IsComplete: false }
+        ? [new(HealthModel.Startup, false, "this node has not read the list of apps yet",
+            "wait; it needs a majority of the members")]
+        : [];
 
     async Task<bool> HasNoAppsAsync(IActorRef services)
     {

@@ -45,6 +45,25 @@ public sealed class AppRuntimeTests : IDisposable
     }
 
     [Fact]
+    public void A_restarted_node_says_that_it_is_starting_until_it_has_read_the_list_of_apps()
+    {
+        _net.Deploy(Shop, EchoAsync);
+        foreach (var node in _net.World.Nodes)
+            Now.Crash(node);
+        _net.Run(1);
+        Now.Restart(Third);
+        _net.Run(20);
+        Assert.Contains(Issues(), static issue => issue is { Check: HealthModel.Startup, IsFault: false });
+
+        Now.Restart(_net.World.Nodes[0]);
+        _net.Run(20);
+        Assert.DoesNotContain(Issues(), static issue => issue.Check == HealthModel.Startup);
+        Assert.True(_net.Invoke("shop", node: 2).IsOk);
+
+        IReadOnlyList<HealthIssue> Issues() => _net.Ask<AppsHealth>(new GetAppsHealth(), 2).Issues;
+    }
+
+    [Fact]
     public void An_isolated_node_serves_what_it_knows_and_then_catches_up()
     {
         _net.Deploy(Shop, EchoAsync);
