@@ -44,7 +44,7 @@ sealed class DeviceVerbs(CliContext context, PrivateVerbs verbs)
             if (me.Relay != RelayAddress.Normalize(relay) || await NewWordsAsync(call, me) is not { } key)
             {
                 throw new CliException(ExitCode.Conflict, "Conflict", $"{call.Folder} already uses {me.Relay}",
-                    "`quil private device rm words` prints new words; --home chooses another folder");
+                    "--home chooses another folder; to replace lost words, run `quil private device rm words`");
             }
             PhraseOutput.Print(context, call.Parsed, key, WordsAdvice);
         }, _relay, _device, _lock, move);
@@ -144,7 +144,9 @@ sealed class DeviceVerbs(CliContext context, PrivateVerbs verbs)
     Uri RelayOf(PrivateCall call) => PrivateVerbs.UrlOf(call.Parsed.GetValue(_relay))!;
 
     async Task<string> LinkOfAsync(PrivateCall call) => call.Parsed.GetValue(_link) is { } link and not "-" ? link
-        : await HiddenInput.ReadSecretAsync(context, "link", LinkCharsMax, call.Cancel);
+        : await HiddenInput.ReadSecretAsync(context, "link", LinkCharsMax, call.Cancel) is [_, ..] read ? read
+        : throw new PrivateException(
+            PrivateError.BadInput, "no link was given", "paste the link, or pipe it to this command");
 
     Task<PrivateClient> SetUpAsync(PrivateCall call, Uri relay)
         => PrivateClient.OpenAsync(call.Folder, relay, NewOptions(call), call.Cancel);

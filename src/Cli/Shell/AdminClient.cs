@@ -246,6 +246,11 @@ sealed class AdminClient : IDisposable
                 throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}",
                     "on this server, run commands with sudo; `sudo quil server init` starts its node");
             }
+            catch (HttpRequestException) when (DevnetLayout.NodeUnderControlAt(_where) is { } node)
+            {
+                throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}",
+                    $"choose another with --node, or run `quil lab restart {node}`; if the network is down, `quil up`");
+            }
             catch (HttpRequestException)
             {
                 throw new CliException(ExitCode.Unavailable, "NoNode", $"no node at {_where}",

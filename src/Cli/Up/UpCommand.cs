@@ -80,7 +80,7 @@ static class UpCommand
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(
-        "--nodes", $"1 to {DevnetLayout.NodesMax}; a home keeps its number", 1, DevnetLayout.NodesMax, 3);
+        "--nodes", $"1 to {DevnetLayout.NodesMax}; by default as many as the home has", 1, DevnetLayout.NodesMax, 3);
 
     /// <summary>The number on the command line, else that of the home, else the default.</summary>
     public static int NodeCount(ParseResult parsed, Option<int> nodes, string home, int? forNewHome = null)

@@ -32,7 +32,10 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             node => layout.HasTls && !FreePort.Is(System.Net.IPAddress.Loopback, node.MqttTlsPort)))
             context.Complain($"quil: port {node.MqttTlsPort} is in use, so {node.Name} has no port for MQTT over TLS");
         foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.AppsPort)))
-            context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
+        {
+            context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP\n"
+                + "hint: free that port, or choose others with --base-port N");
+        }
         if (options.IsMarket)
             LocalMarket.Claim(layout, options.Holders, options.Validators);
         DevnetSetup.Prepare(layout, profile: options.IsFairLaunch ? FairLaunchOption.ProfileFor(layout) : null);

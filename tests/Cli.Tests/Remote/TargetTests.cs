@@ -52,6 +52,15 @@ public sealed class TargetTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_is_down_in_a_running_network_is_named_with_its_restart()
+    {
+        await ExpectAsync(ExitCode.Unavailable, "start one with `quil up`", "status");
+        await File.WriteAllTextAsync(_layout.ControlSocket, "");
+        await ExpectAsync(ExitCode.Unavailable, "`quil lab restart n2`", "status --node n2");
+        await ExpectAsync(ExitCode.Unavailable, "start one with `quil up`", "status --node n9");
+    }
+
+    [Fact]
     public async Task New_words_need_no_member()
     {
         ContextFile.Read(_layout.Home).With(new("prod", "https://n1.test", "t", "all", null, null)).Write(_layout.Home);

@@ -24,7 +24,7 @@ static class EpochFinder
         if (members.Count < rules.CommitteeSize)
         {
             return Unavailable($"the mix needs {rules.CommitteeSize} members, and this network has {members.Count}",
-                $"quil up --nodes {rules.CommitteeSize}");
+                $"quil up --nodes {rules.CommitteeSize}, with --home and a new folder");
         }
         if (members.All(member => member.PublicKey != ports.Identity.PublicKey))
             return Unavailable("this node is not a member, and only members can use the mix", "quil shard join");

@@ -56,7 +56,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
     {
         OrderStatus.Final => $"order {order.Id} has paid it in frame {order.Frame}",
         OrderStatus.Failed or OrderStatus.Unknown => $"order {order.Id} has ended without proof: {order.Reason}",
-        _ => $"order {order.Id} is under way",
+        _ => $"order {order.Id} is under way{(order.Reason.Length > 0 ? $": {order.Reason}" : "")}",
     };
 
     void OnChecked(Checked result)
@@ -75,7 +75,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
         // An offer can stand while tickets still earn the rest of its bond.
         if (view.Market?.NeededUnits > 0 || !PayToPlan.Allows(view.Market?.State)
             || await _ports.FindWallet() is not { } wallet)
-            return new("it sends nothing without an offer, so that the money for its bond stays here");
+            return new("it sends nothing until its offer stands with its whole bond");
         var book = await _ports.Payer.ReadAsync();
         if (!book.IsOk)
             return Checked.Failed(book.Failure);
