@@ -13,7 +13,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 # debootstrap does not resolve virtual packages, so this also names the network stack that buildah depends on.
 PACKAGES = ("linux-image-cloud-amd64 systemd-sysv dbus udev kmod procps ca-certificates tzdata curl libgmp10 "
             "bubblewrap iproute2 runc tini uidmap docker-registry buildah containernetworking-plugins git "
-            "busybox-static")
+            "busybox-static zstd")
 # An emulated processor is slow at compiling, and at running code that has just been written.
 VARIABLES = "DOTNET_TC_CallCountThreshold=FFFF DOTNET_EnableWriteXorExecute=0"
 END = "exit status:"
@@ -57,7 +57,7 @@ def install(root: Path, build: Path, cache: Path) -> None:
         shutil.rmtree(f"{cache}.part", ignore_errors=True)
         run("debootstrap", "--variant=minbase", f"--include={PACKAGES.replace(' ', ',')}", "bookworm", f"{cache}.part")
         os.rename(f"{cache}.part", cache)
-    run("cp", "-a", cache, root)
+    run("cp", "-a", cache.resolve(), root)
     run("cp", "-a", "dotnet", "host", "shared", Layer(root).at("/usr/share/dotnet/dotnet").parent,
         cwd=Path(shutil.which("dotnet") or "").resolve().parent)
     shutil.copytree(build, root.parent / "release/lib", ignore=shutil.ignore_patterns("win*", "osx*", "*-arm*"))
@@ -68,12 +68,18 @@ def install(root: Path, build: Path, cache: Path) -> None:
     in_root(root, "dpkg -i /quil.deb && systemctl --quiet enable shell")
 
 
+def accelerators() -> list[str]:
+    """Without the processor's support, /dev/kvm may be of a paravirtual kind, on which this kernel never starts."""
+    has_support = {"vmx", "svm"} & set(Path("/proc/cpuinfo").read_text().split())
+    return [*(("-accel", "kvm") if has_support else ()), "-accel", "tcg"]
+
+
 @contextlib.contextmanager
 def booted(root: Path, patience: float) -> Iterator[Guest]:
     disk, port = root.parent / "disk", root.parent / "serial"
     run("mkfs.ext4", "-q", "-d", root, disk, "20G")
     command = [
-        "qemu-system-x86_64", "-accel", "kvm", "-accel", "tcg", "-cpu", "Westmere", "-m", "2G", "-nodefaults",
+        "qemu-system-x86_64", *accelerators(), "-cpu", "Westmere", "-m", "2G", "-nodefaults",
         "-nic", "none", "-display", "none", "-drive", f"file={disk},format=raw,if=virtio,cache=unsafe",
         "-kernel", f"{root}/vmlinuz", "-initrd", f"{root}/initrd.img",
         "-append", "root=/dev/vda rw console=ttyS0 quiet mitigations=off",
