@@ -108,13 +108,18 @@ public sealed class MutatedHostCallTests : HostedTest
         for (var seed = 0; seed < Tier.Count(fast: 10, all: 50, soak: 5_000); seed++, World.Rows = rows)
         {
             var random = new Random(seed);
+            List<string> unknown = [Bank, Office];
             for (var step = 0; step < 40; step++)
             {
                 var index = random.Next(_honest.Count);
                 var (host, call) = _honest[index];
                 call = random.Next(3) == 0 ? call
                     : call with { Input = mutations[index][random.Next(mutations[index].Count)] };
-                Try(random.Next(5) == 0 ? World.WebHosts[random.Next(3)] : host, call);
+                var before = World.Rows;
+                Try(random.Next(5) == 0 ? World.WebHosts[random.Next(3)] : host, call, unknown);
+                // A host may read back a name that it has stored itself, such as the text of an error.
+                if (World.Rows != before)
+                    unknown.RemoveAll(Encoding.UTF8.GetString(call.Input).Contains);
             }
             World.Skip(40);
             World.AssertOthersUntouched();
@@ -150,7 +155,7 @@ public sealed class MutatedHostCallTests : HostedTest
         }
     }
 
-    Answer Try(Bytes32 host, Call call)
+    Answer Try(Bytes32 host, Call call, List<string>? unknown = null)
     {
         var before = World.Rows;
         var answer = call.Action == nameof(HostedCalls.StoreSegment)
@@ -158,7 +163,8 @@ public sealed class MutatedHostCallTests : HostedTest
         var seen = Encoding.UTF8.GetString(answer.Output) + answer.Message;
         if (call.Action == nameof(DatabaseCalls.Read) && !answer.IsRefusal)
             seen += Encoding.ASCII.GetString(DatabaseJson.Default.Decode<LogPage>(answer).Batches);
-        Assert.All([Marker, Bank, Office], secret => Assert.DoesNotContain(secret, seen, StringComparison.Ordinal));
+        Assert.All([Marker, .. unknown ?? [Bank, Office]],
+            secret => Assert.DoesNotContain(secret, seen, StringComparison.Ordinal));
         if (World.Rows == before)
             return answer;
         // What members do with the new rows.
