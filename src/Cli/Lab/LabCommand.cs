@@ -82,8 +82,7 @@ static class LabCommand
 
     static async Task SendAsync(string home, string order, string node, CancellationToken cancel)
     {
-        using var control = new ControlClient(
-            new DevnetLayout(home, 1, DevnetLayout.DefaultBasePort).ControlSocket);
+        using var control = new ControlClient(DevnetLayout.ControlSocketOf(home));
         switch (await control.SendAsync(order, cancel))
         {
             case HttpStatusCode.NoContent:

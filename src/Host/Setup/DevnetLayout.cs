@@ -48,13 +48,15 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
     public string AccessKeyFile => Path.Combine(KeysFolder, "access.json");
 
     /// <summary>The socket on which <c>quil up</c> accepts kill, restart and stop commands.</summary>
-    public string ControlSocket => Path.Combine(Home, "up.sock");
+    public string ControlSocket => ControlSocketOf(Home);
+
+    internal static string ControlSocketOf(string home) => Path.Combine(home, "up.sock");
 
     /// <summary>The name of the node with this admin socket, if its home has a control socket; else null.</summary>
     internal static string? NodeUnderControlAt(string socket)
         => Path.GetDirectoryName(socket) is { } folder && Directory.Exists(folder)
-            && Path.GetDirectoryName(folder) is { } home
-            && File.Exists(new DevnetLayout(home, 1, DefaultBasePort).ControlSocket) ? Path.GetFileName(folder) : null;
+            && Path.GetDirectoryName(folder) is { } home && File.Exists(ControlSocketOf(home))
+                ? Path.GetFileName(folder) : null;
 }
 
 /// <summary>One node of a local network; all ports on 127.0.0.1.</summary>
