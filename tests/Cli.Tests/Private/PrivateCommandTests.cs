@@ -200,6 +200,26 @@ public sealed class PrivateCommandTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("join")]
+    [InlineData("device", "join")]
+    public async Task An_empty_link_is_refused_with_the_ways_to_give_one(params string[] verb)
+    {
+        var (exit, _, error) = await _front.RunAsync("bob", ["private", .. verb], " \n");
+
+        Assert.Equal(ExitCode.Usage, exit);
+        Assert.Matches("no link was given\r?\nhint: paste the link, or pipe it", error);
+    }
+
+    [Fact]
+    public async Task A_second_setup_suggests_another_folder_before_it_suggests_new_words()
+    {
+        var (exit, _, error) = await _front.RunAsync("ann", ["private", "init", Relay]);
+
+        Assert.Equal(ExitCode.Conflict, exit);
+        Assert.Matches("hint: --home chooses another folder; to replace lost words, .*device rm words", error);
+    }
+
+    [Theory]
     [InlineData(ExitCode.Usage, "send", "club", "")]
     [InlineData(ExitCode.Usage, "send", "club", "use", "-q", "please")]
     [InlineData(ExitCode.Usage, "send", "club", "wait", "--", "no")]

@@ -76,6 +76,22 @@ public sealed class ControlServerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_busy_port_for_apps_is_named_with_its_remedy()
+    {
+        var layout = RealNodes.FreeLayout(_home, 1);
+        using var taken = new TcpListener(IPAddress.Loopback, layout.Nodes[0].AppsPort);
+        taken.Start();
+        // A file in place of this folder ends the command before it starts a node.
+        await File.WriteAllTextAsync(layout.KeysFolder, "");
+        using var error = new StringWriter();
+        await CommandTree.RunAsync(new CliContext(TextWriter.Null, error, _ => null),
+            ["up", "--home", _home, "--nodes", "1", "--base-port", $"{layout.BasePort}"]);
+        Assert.Contains(
+            $"port {layout.Nodes[0].AppsPort} is in use, so n1 does not serve apps over HTTP\nhint: free that port",
+            error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_network_that_is_up_is_not_started_again_on_other_ports()
     {
         var layout = new DevnetLayout(_home, 1, 1);

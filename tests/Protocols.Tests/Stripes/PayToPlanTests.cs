@@ -30,6 +30,17 @@ public sealed class PayToPlanTests
             OfferStates.Left], PayToPlan.Allows);
 
     [Fact]
+    public void A_payment_that_waits_or_has_failed_is_shown_with_its_reason()
+    {
+        var order = new TrackedOrder(1, "", OrderGoal.Pay(default, 1));
+        Assert.Equal("order 1 is under way", PayToPlan.Describe(order));
+        order.Await("no member answers");
+        Assert.Equal("order 1 is under way: no member answers", PayToPlan.Describe(order));
+        order.Fail("the coins are spent");
+        Assert.Equal("order 1 has ended without proof: the coins are spent", PayToPlan.Describe(order));
+    }
+
+    [Fact]
     public void It_pays_once_a_period_and_sooner_only_after_a_failure()
     {
         var (start, period) = (new Instant(TimeSpan.TicksPerDay * 1_000), PayToPlan.Period(Profile));

@@ -52,13 +52,6 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
 
     protected override void PreStart() => Self.Tell(new CheckDue());
 
-    static string Describe(TrackedOrder order) => order.Status switch
-    {
-        OrderStatus.Final => $"order {order.Id} has paid it in frame {order.Frame}",
-        OrderStatus.Failed or OrderStatus.Unknown => $"order {order.Id} has ended without proof: {order.Reason}",
-        _ => $"order {order.Id} is under way{(order.Reason.Length > 0 ? $": {order.Reason}" : "")}",
-    };
-
     void OnChecked(Checked result)
     {
         if (result.HasFailed && !_last.HasFailed)
@@ -81,7 +74,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
             return Checked.Failed(book.Failure);
         var last = book.Value.Orders.LastOrDefault(order => order.Goal is { IsPayment: true, To: var to }
             && to == _ports.To);
-        var report = last is null ? "there was nothing to send yet" : Describe(last);
+        var report = last is null ? "there was nothing to send yet" : PayToPlan.Describe(last);
         // Other open orders may need the same money.
         if (book.Value.Open.Any() || !PayToPlan.IsDue(last, now, _profile))
             return new(report);
@@ -92,7 +85,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
             isEmpty = units == 0;
             return isEmpty ? report : OrderGoal.Pay(_ports.To, units);
         });
-        return placed.IsOk ? new(Describe(placed.Value))
+        return placed.IsOk ? new(PayToPlan.Describe(placed.Value))
             : isEmpty ? new(report) { IsIdle = true } : Checked.Failed(placed.Failure);
     }
 

@@ -29,6 +29,14 @@ static class PayToPlan
         || (!last.IsOpen && (now - last.Placed).Duration()
             >= Period(profile) / (last.Status == OrderStatus.Failed ? ChecksPerPeriod : 1));
 
+    /// <summary>The state of a payment, for the holder's status.</summary>
+    public static string Describe(TrackedOrder order) => order.Status switch
+    {
+        OrderStatus.Final => $"order {order.Id} has paid it in frame {order.Frame}",
+        OrderStatus.Failed or OrderStatus.Unknown => $"order {order.Id} has ended without proof: {order.Reason}",
+        _ => $"order {order.Id} is under way{(order.Reason.Length > 0 ? $": {order.Reason}" : "")}",
+    };
+
     /// <summary>Zero if a payment is not worth its fee.</summary>
     public static UInt128 Amount(UInt128 coinUnits, Escrow escrow, ConsensusProfile profile)
     {

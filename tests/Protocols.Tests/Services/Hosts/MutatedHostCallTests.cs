@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -108,7 +109,7 @@ public sealed class MutatedHostCallTests : HostedTest
         for (var seed = 0; seed < Tier.Count(fast: 10, all: 50, soak: 5_000); seed++, World.Rows = rows)
         {
             var random = new Random(seed);
-            List<string> unknown = [Bank, Office];
+            HashSet<string> stored = [];
             for (var step = 0; step < 40; step++)
             {
                 var index = random.Next(_honest.Count);
@@ -116,15 +117,18 @@ public sealed class MutatedHostCallTests : HostedTest
                 call = random.Next(3) == 0 ? call
                     : call with { Input = mutations[index][random.Next(mutations[index].Count)] };
                 var before = World.Rows;
-                Try(random.Next(5) == 0 ? World.WebHosts[random.Next(3)] : host, call, unknown);
-                // A host may read back a name that it has stored itself, such as the text of an error.
+                Try(random.Next(5) == 0 ? World.WebHosts[random.Next(3)] : host, call, stored);
+                // A host may read back a name from the field in which it has stored it, such as the text of an error.
                 if (World.Rows != before)
-                    unknown.RemoveAll(Encoding.UTF8.GetString(call.Input).Contains);
+                    stored.UnionWith(FieldsWithForeignNames(Encoding.UTF8.GetString(call.Input)));
             }
             World.Skip(40);
             World.AssertOthersUntouched();
         }
     }
+
+    static IEnumerable<string> FieldsWithForeignNames(string json)
+        => Regex.Matches(json, $"\"\\w+\":\"({Bank}|{Office})\"").Select(field => field.Value);
 
     static IEnumerable<JsonNode> Below(JsonNode node)
         => ((node as JsonObject)?.Select(field => field.Value) ?? node as JsonArray ?? []).OfType<JsonNode>()
@@ -155,7 +159,7 @@ public sealed class MutatedHostCallTests : HostedTest
         }
     }
 
-    Answer Try(Bytes32 host, Call call, List<string>? unknown = null)
+    Answer Try(Bytes32 host, Call call, HashSet<string>? storedFields = null)
     {
         var before = World.Rows;
         var answer = call.Action == nameof(HostedCalls.StoreSegment)
@@ -163,8 +167,9 @@ public sealed class MutatedHostCallTests : HostedTest
         var seen = Encoding.UTF8.GetString(answer.Output) + answer.Message;
         if (call.Action == nameof(DatabaseCalls.Read) && !answer.IsRefusal)
             seen += Encoding.ASCII.GetString(DatabaseJson.Default.Decode<LogPage>(answer).Batches);
-        Assert.All([Marker, .. unknown ?? [Bank, Office]],
-            secret => Assert.DoesNotContain(secret, seen, StringComparison.Ordinal));
+        foreach (var field in storedFields ?? [])
+            seen = seen.Replace(field, "", StringComparison.Ordinal);
+        Assert.All([Marker, Bank, Office], secret => Assert.DoesNotContain(secret, seen, StringComparison.Ordinal));
         if (World.Rows == before)
             return answer;
         // What members do with the new rows.
