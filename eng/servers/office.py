@@ -19,10 +19,11 @@ def shell(line: str) -> None:
 
 
 def start_router() -> None:
-    """Like many routers, it drops the packets of a connection that it does not know, and tells nobody."""
+    """Like many routers, it drops the packets of a connection that it does not know, and tells nobody. The servers'
+    own connections are spared: Linux may pass bridged packets through FORWARD, and they may be older than the rules."""
     ip("link add name office address 02:00:00:00:00:02 up type bridge", f"address add {ROUTER}/24 dev office")
     shell(f"iptables -t nat -A POSTROUTING -s {PREFIX}.0/24 -o lan -j MASQUERADE; "
-          "for chain in INPUT FORWARD; do iptables -A $chain -m conntrack --ctstate INVALID -j DROP; done; "
+          "for way in INPUT 'FORWARD -i office'; do iptables -A $way -m conntrack --ctstate INVALID -j DROP; done; "
           "iptables -A FORWARD -i office -o office -j DROP; "
           "sysctl net.ipv4.ip_forward=1 net.netfilter.nf_conntrack_tcp_loose=0")
 
