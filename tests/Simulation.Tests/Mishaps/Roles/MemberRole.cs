@@ -43,7 +43,7 @@ sealed class MemberRole : Role
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
             new HostedPart("hosts and pools", Cluster, apps, Hosts, new() { Web = "wiki", Volumes = ["/files"] }),
-            new PenaltyPart(Cluster),
+            new PenaltyPart(this),
             new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),
             new BackupPart(Cluster, backupsKept), new SettingsPart(Cluster, settings), new AlertPart(Cluster, outside),
             new LogPart(Cluster), new BuildPart(Cluster, builds), new VariablePart(Cluster), _spaces,
