@@ -65,6 +65,13 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
             Verify(withApps: _random.Next(2) == 0);
         }
         Verify(withApps: true);
+        // Chance rarely brings these about. Only a site that logs no cuts has gaps.
+        if (seed % 4 == 1)
+        {
+            LostUnderChanges();
+            BranchOfLateSnapshot();
+            Verify(withApps: false);
+        }
         RemoveAll();
     }
 
@@ -210,6 +217,21 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
             site.Prune(origin);
         }
         site.Prune("origin");
+    }
+
+    /// <summary>The file's object lies in history that the branch does not hold. Only the lists of the held snapshots
+    /// keep it.</summary>
+    void BranchOfLateSnapshot()
+    {
+        var origin = _app;
+        Write("early", 0, ObjectBytes);
+        for (var snapshots = 0; snapshots < 3; snapshots++)
+        {
+            site.Compact(origin);
+            Write("log", 0, 100);
+        }
+        MoveToBranch();
+        site.Prune(origin);
     }
 
     /// <summary>Goes on with a new branch, whose origin deletes all files.</summary>
