@@ -158,7 +158,8 @@ public sealed class BlockLinkTests : IDisposable
         }
 
         Assert.Contains(_counts, static counts => counts.Ends.ContainsKey(BlockLinkReader.Forged));
-        Assert.All(_counts, static counts => Assert.NotEqual(0, counts.RequestsOnLinks));
+        // With frequent faults, one side may send all its requests on streams.
+        Assert.Contains(_counts, static counts => counts.RequestsOnLinks > 0);
     }
 
     [Fact]
