@@ -1,8 +1,8 @@
-# A node in a container. BASE is any image with the ASP.NET Core 10 runtime and apt-get; SDK builds the program, NODE
-# (20.19 or later) the dashboard and the JavaScript runtime.
-ARG NODE=docker.io/library/node:22
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
-ARG BASE=mcr.microsoft.com/dotnet/aspnet:10.0
+# A node in a container. BASE is any image with the ASP.NET Core 11 runtime and apt-get; SDK builds the program, NODE
+# (26 or later) the dashboard and the JavaScript runtime.
+ARG NODE=docker.io/library/node:26
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
+ARG BASE=mcr.microsoft.com/dotnet/aspnet:11.0
 
 FROM ${NODE} AS dashboard
 WORKDIR /ui

@@ -11,7 +11,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-last_release=5682cf52
+source eng/framework.sh
+last_release=fedc4802
 old_checkout=$PWD/artifacts/release-$last_release
 precompiled=$PWD/artifacts/drills-build
 export QUIL=${QUIL:-$precompiled/quil}
@@ -97,24 +98,18 @@ has_passed() { grep -qs '^passed' "$(result_of "$1")"; }
 forget() { rm -f "$(result_of "$1")"; }
 
 build_new() { # The copy is kept until the build changes, and a build during the drills does not affect it.
-  local built=src/Cli/bin/Release/net10.0 sum
+  local built=src/Cli/$build_output sum
   ./quil version
-  sum=$(find $built -type f -exec cksum {} + | sort | cksum)
+  sum=$(find "$built" -type f -exec cksum {} + | sort | cksum)
   ! grep -qsxF "$sum" "$precompiled/.source" || return 0
   rm -rf "$precompiled"
   mkdir -p "$precompiled"
-  cp -a $built/. "$precompiled"
+  cp -a "$built/." "$precompiled"
   eng/precompile.sh "$precompiled"
   echo "$sum" >"$precompiled/.source"
 }
 
-build_old() {
-  [ -z "${OLD:-}" ] || return 0
-  if [ ! -e "$old_checkout" ]; then
-    mkdir -p "$old_checkout.part" && git archive $last_release | tar -x -C "$old_checkout.part" &&
-      mv "$old_checkout.part" "$old_checkout"
-  fi && "$old" version
-}
+build_old() { [ -n "${OLD:-}" ] || eng/earlier-release.sh $last_release "$old_checkout"; }
 
 run() { # name, subjects, command...
   ! has_passed "$1" || return 0

@@ -8,6 +8,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 read -ra quil <<<"${QUIL:-./quil}"
 source eng/drill.sh
+source eng/framework.sh
 require bwrap curl
 [ $# -gt 0 ] || set -- express nextjs flask django aspnet go binary better-sqlite3 efcore
 python3 -c 'import django, flask, gunicorn' 2>/dev/null || PATH=/usr/bin:$PATH
@@ -127,7 +128,7 @@ check_better-sqlite3() { expect_rows; }
 
 create_efcore() {
   dotnet new web --no-restore --no-update-check
-  dotnet add package Microsoft.EntityFrameworkCore.Sqlite --version '10.*' --no-restore
+  dotnet add package Microsoft.EntityFrameworkCore.Sqlite --version "$dotnet_major.*" --no-restore
   cat >Program.cs <<'END'
 using Microsoft.EntityFrameworkCore;
 

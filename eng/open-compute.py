@@ -120,8 +120,7 @@ class Drill:
                 (root / name).mkdir(parents=True)
             (root / "in/object").write_text(program.inputs[root.name])
         arguments = json.dumps([program.module.stem, *program.arguments])
-        # With fast calls, Node.js 20 crashes when it runs many instances.
-        node = ["node", "--no-warnings", "--no-turbo-fast-api-calls"]
+        node = ["node", "--no-warnings"]
         subprocess.run([*node, ENG / "compute/each.mjs", program.module, arguments, *roots], check=True)
 
     def compare(self, program: Program, out: str) -> None:

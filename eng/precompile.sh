@@ -4,9 +4,9 @@
 #   eng/precompile.sh [FOLDER...]    precompiles these copies of the built program instead; paths start at the checkout
 set -euo pipefail
 cd "$(dirname "$0")/.."
-output=bin/Release/net10.0
-program=src/Cli/$output
-[ $# -gt 0 ] || set -- tests/{Actors,Cli,Gateways,Host,Sandbox,Simulation,Storage}.Tests/"$output"
+source eng/framework.sh
+program=src/Cli/$build_output
+[ $# -gt 0 ] || set -- tests/{Actors,Cli,Gateways,Host,Sandbox,Simulation,Storage}.Tests/"$build_output"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -14,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 cat >"$work/compiler.csproj" <<'PROJECT'
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>$(Framework)</TargetFramework>
     <NuGetAudit>false</NuGetAudit>
   </PropertyGroup>
   <ItemGroup>
@@ -23,10 +23,10 @@ cat >"$work/compiler.csproj" <<'PROJECT'
   </ItemGroup>
 </Project>
 PROJECT
-dotnet restore "$work/compiler.csproj" --packages "$work/packages" -v q
+dotnet restore "$work/compiler.csproj" --packages "$work/packages" -v q "-p:Framework=$framework"
 compiler=("$work"/packages/*crossgen2*/*/tools/crossgen2)
 
-runtime_folder() { dotnet --list-runtimes | sed -n "s|^$1 \(10\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1; }
+runtime_folder() { dotnet --list-runtimes | sed -n "s|^$1 \($dotnet_major\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1; }
 
 assemblies=(
   quil QuilActors.{Protocols,Actors,Client,Crypto,Gateways,Hocon,Host,Query,Sandbox,Storage}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Rehearses docs/operations/upgrades.md on a temporary network. Four nodes of an old program are replaced one at a time while a client
 # writes through all of them, and one is put back. Every acknowledged object must then be readable through each node.
-#   eng/rolling-upgrade.sh OLD NEW    each a built checkout, or a quil executable
+#   eng/rolling-upgrade.sh OLD NEW    each a checkout, a folder of eng/earlier-release.sh, or a quil executable
 #   BASE_PORT=18600  PAUSE=1 (seconds between writes)  PATIENCE=600 (seconds per step)  KEEP=
 #   WITHOUT=1    finish while n4 still runs the old program, and upgrade it afterwards
 set -euo pipefail
@@ -10,7 +10,7 @@ source "$(dirname "$0")/drill.sh"
 old=$1 new=$2 pids=()
 
 become() { # program, arguments...
-  if [ -d "$1" ]; then exec dotnet "$1/src/Cli/bin/Release/net10.0/quil.dll" "${@:2}"; else exec "$@"; fi
+  if [ -d "$1" ]; then exec "$1/quil" "${@:2}"; else exec "$@"; fi
 }
 q() { (become "$new" "$@" --home "$home"); }
 s3() { # node, path, options...

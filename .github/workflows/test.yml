@@ -9,7 +9,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's packages, and its tests create namespaces.
-    container: { image: "node:22-bookworm", options: --privileged --init }
+    container: { image: "node:26-bookworm", options: --privileged --init }
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4

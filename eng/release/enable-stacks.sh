@@ -29,7 +29,7 @@ command -v tini-static >/dev/null || missing="$missing tini"
 # shellcheck disable=SC2086
 [ -z "$missing" ] || { apt-get update && apt-get install -y $missing; } ||
   echo "warning: cannot install $missing, so containers start with bubblewrap" >&2
-for program in git buildah zstd; do
+for program in git buildah; do
   command -v $program >/dev/null || { apt-get update && apt-get install -y --no-install-recommends $program; } ||
     echo "warning: cannot install $program, so the builds that need it fail on this server" >&2
 done

@@ -5,7 +5,7 @@ namespace QuilActors.Architecture.Tests;
 /// <summary>A copy of <c>./quil</c> in an empty checkout, with a <c>dotnet</c> that notes what it is asked.</summary>
 public sealed class LauncherTests : IDisposable
 {
-    const string Libraries = "src/Cli/bin/Release/net10.0/quil.deps.json";
+    const string Libraries = "src/Cli/bin/Release/net99.0/quil.deps.json";
 
     const string Dotnet = $"""
         #!/bin/sh
@@ -32,12 +32,13 @@ public sealed class LauncherTests : IDisposable
     {
         foreach (var folder in (string[])["src", "hocon", "eng", "bench", "samples", "tools", "tests/Crypto.Tests"])
             Directory.CreateDirectory(At(folder));
-        foreach (var file in (string[])["Directory.Build.props", "Directory.Build.targets", "global.json", "src/A.cs"])
+        foreach (var file in (string[])["Directory.Build.targets", "global.json", "src/A.cs"])
             Write(file, DateTime.UnixEpoch);
-        foreach (var file in (string[])["quil", "eng/phases.sh", "eng/run-tests.sh", "eng/test-report.awk"])
+        Write("Directory.Build.props", DateTime.UnixEpoch, "<TargetFramework>net99.0</TargetFramework>");
+        string[] scripts = ["quil", "eng/framework.sh", "eng/phases.sh", "eng/run-tests.sh", "eng/test-report.awk"];
+        foreach (var file in scripts)
             File.Copy(Path.Combine(Repository.Root, file), At(file));
-        File.WriteAllText(At("tools/dotnet"), Dotnet);
-        File.SetUnixFileMode(At("tools/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        AddTool("dotnet", Dotnet);
     }
 
     string[] Builds => File.ReadAllLines(At("builds"));
@@ -63,6 +64,16 @@ public sealed class LauncherTests : IDisposable
         Assert.StartsWith("A.cs(1,1): error CS1002\nquil: the build failed\n", said, StringComparison.Ordinal);
         File.Delete(At("broken"));
         Assert.Equal((0, 2), (Run("status").Exit, Builds.Length));
+    }
+
+    [Fact]
+    public void An_old_Node_js_is_named_before_the_build()
+    {
+        AddTool("npm", "#!/bin/sh");
+        AddTool("node", "#!/bin/sh\necho v20.19.2");
+        var (exit, said) = Run("up");
+        Assert.Equal((1, false), (exit, File.Exists(At("builds"))));
+        Assert.Matches(@"^quil: the build needs Node.js \d+ or later \(has: v20.19.2\)\nhint: install Node.js", said);
     }
 
     [Theory]
@@ -155,9 +166,15 @@ public sealed class LauncherTests : IDisposable
 
     string At(string path) => Path.Combine(_root, path);
 
-    void Write(string path, DateTime changed)
+    void AddTool(string name, string script)
     {
-        File.WriteAllText(At(path), "");
+        File.WriteAllText(At($"tools/{name}"), script);
+        File.SetUnixFileMode(At($"tools/{name}"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+
+    void Write(string path, DateTime changed, string text = "")
+    {
+        File.WriteAllText(At(path), text);
         File.SetLastWriteTimeUtc(At(path), changed);
     }
 

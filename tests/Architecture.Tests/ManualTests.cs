@@ -154,7 +154,8 @@ public sealed partial class ManualTests
     static partial Regex UsersPage { get; }
 
     [GeneratedRegex(
-        @"2997240|205bd0d0|77feb290|7a3c0a91|979c49eb|5682cf52|(?<!its )commit [0-9a-f]{7}|\b[Ll]evel(\]\(\S+\))? \d")]
+        "2997240|205bd0d0|77feb290|7a3c0a91|979c49eb|5682cf52|fedc4802"
+        + @"|(?<!its )commit [0-9a-f]{7}|\b[Ll]evel(\]\(\S+\))? \d")]
     static partial Regex CommitOrLevel { get; }
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]

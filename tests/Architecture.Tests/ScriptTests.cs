@@ -82,7 +82,7 @@ public sealed partial class ScriptTests : IDisposable
             (await RunDrillsAsync("keys --resume", "bbbb")).Output);
 
         Assert.Matches("^theft .* at cccc", (await RunDrillsAsync("theft --resume --full", "cccc")).Output);
-        Write("src/Cli/bin/Release/net10.0/quil.dll", "changed");
+        Write("src/Cli/bin/Release/net99.0/quil.dll", "changed");
         Assert.Matches("^precompiling\ntheft .* at dddd", (await RunDrillsAsync("theft", "dddd")).Output);
     }
 
@@ -90,9 +90,10 @@ public sealed partial class ScriptTests : IDisposable
     async Task<(int Exit, string Output)> RunDrillsAsync(string arguments, string commit)
     {
         var runner = Write("eng/drills.sh", await File.ReadAllTextAsync(PathOf("eng/drills.sh")));
+        Write("eng/framework.sh", "build_output=bin/Release/net99.0");
         Write("git", $"echo {commit}");
         Write("quil", "exit 0");
-        Write("src/Cli/bin/Release/net10.0/quil", "exit 0");
+        Write("src/Cli/bin/Release/net99.0/quil", "exit 0");
         Write("eng/precompile.sh", "echo precompiling");
         Write("eng/theft-drill.sh", "\"$QUIL\"");
         var (exit, output, error) = await Tool.CaptureAsync(

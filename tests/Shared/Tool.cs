@@ -23,8 +23,8 @@ static class Tool
         using var process = Process.Start(start)!;
         using var limit = new CancellationTokenSource(within ?? Hang.Limit);
         using var kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
-        var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        var (output, error) = await process.ReadAllTextAsync();
         await process.WaitForExitAsync();
-        return (process.ExitCode, said[0], said[1]);
+        return (process.ExitCode, output, error);
     }
 }

@@ -89,6 +89,6 @@ sealed class ChildProcess : IDisposable
         if (line.Data is null)
             _events.CompleteAdding();
         else if (line.Data.StartsWith('{'))
-            _events.Add(JsonDocument.Parse(line.Data).RootElement);
+            _events.Add(JsonElement.Parse(line.Data));
     }
 }

@@ -20,7 +20,7 @@ static class PeerProcess
         Say(new { ev = "graft" });
         while (await Console.In.ReadLineAsync() is { } line)
         {
-            var command = JsonDocument.Parse(line).RootElement;
+            var command = JsonElement.Parse(line);
             switch (command.GetProperty("cmd").GetString())
             {
                 case "publish": await PublishAsync(node, topic, command); break;

@@ -24,7 +24,7 @@ static class ActorTop
                 await tick.WaitForNextTickAsync(cancel);
                 var now = await ActorSample.TakeAsync(admin, cancel);
                 if (live)
-                    await context.Output.WriteAsync("\u001b[H\u001b[2J");
+                    await context.Output.WriteAsync("\u001b[H\u001b[2J", cancel);
                 print.List(
                     Rates(before, now).Take(parsed.GetValue(top)).ToList(), ActorRateJson.Default.ActorRate, Columns);
                 before = now;

@@ -86,7 +86,7 @@ sealed class AppActorCommand(CliContext context)
                 parsed, AppActorRoutes.Export, parsed.GetValue(_anyClass), parsed.GetValue(_anyId), after), cancel);
             // Escaping for a terminal would change the size of the values, so a file gets them unchanged.
             foreach (var line in actors.Select(actor => actor.ToLine()))
-                await context.Output.WriteLineAsync(context.TerminalWidth is null ? line : Plain.Line(line));
+                await context.Output.WriteLineAsync(context.TerminalWidth is null ? line : Plain.Line(line), cancel);
             count += actors.Count;
         }
         while (after is not null);

@@ -63,7 +63,8 @@ static class BuildVerbs
         {
             (build, var text, next) = await ReadAsync(
                 admin, Of(AppBuildRoutes.ReadLog, build).With(AppBuildRoutes.After, next), cancel);
-            await (context.Printer(parsed).IsTable ? context.Output : context.Error).WriteAsync(Plain.Lines(text));
+            await (context.Printer(parsed).IsTable ? context.Output : context.Error)
+                .WriteAsync(Plain.Lines(text), cancel);
         }
         if (build.Error is not null)
             throw new CliException(ExitCode.Failed, BuildShell.Failed, build.Summary());

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;

@@ -36,7 +36,7 @@ static class KeyValueCommand
                 else if (ReferenceEquals(context.Output, Console.Out) && !Console.IsOutputRedirected)
                     context.Print(found.ReplaceLineEndings("\n").TrimEnd('\n'));
                 else
-                    await context.Output.WriteAsync(found);
+                    await context.Output.WriteAsync(found, cancel);
             }, key, store, oblivious),
             NodeGraph.VerbOf(context, "rm", "Remove a key", RemoveAsync, key, store, ifValue),
             NodeGraph.VerbOf(context, "ls", "List keys in order", async (parsed, graph, cancel) =>

@@ -63,7 +63,7 @@ sealed class SchemaCommand(CliContext context)
         if (checks)
             Show(parsed, await CheckAsync(parsed, schema, cancel));
         else if (space is not null)
-            await context.Output.WriteAsync(Plain.Lines(SchemaCode.Of(schema, space)));
+            await context.Output.WriteAsync(Plain.Lines(SchemaCode.Of(schema, space)), cancel);
         else
             context.Printer(parsed).Document(SchemaJson.Of(schema));
     }

@@ -204,6 +204,6 @@ sealed class SpaceVerbs(CliContext context, PrivateVerbs verbs)
         public override void Write(string? value) => output.Write(Plain.Lines(value ?? ""));
 
         public override Task WriteAsync(ReadOnlyMemory<char> buffer, CancellationToken cancellationToken = default)
-            => output.WriteAsync(Plain.Lines(buffer.ToString()));
+            => output.WriteAsync(Plain.Lines(buffer.ToString()), cancellationToken);
     }
 }

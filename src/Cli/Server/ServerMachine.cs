@@ -37,7 +37,7 @@ static class ServerMachine
     {
         if (!File.Exists(StacksFile))
         {
-            yield return "install bubblewrap, buildah, git, iproute2, runc, tini, uidmap and zstd, if they are missing";
+            yield return "install bubblewrap, buildah, git, iproute2, runc, tini and uidmap, if they are missing";
             yield return $"give the user {ServerHome.User} a range of ids in /etc/subuid and /etc/subgid";
             yield return $"let the service run process apps and stacks, in {StacksFile}";
         }

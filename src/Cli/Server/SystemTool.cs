@@ -13,27 +13,19 @@ static class SystemTool
     /// <exception cref="CliException">It failed.</exception>
     public static async Task<string> RunAsync(string[] words, CancellationToken cancel)
     {
-        using var process = Start(words);
-        process.StandardInput.Close();
-        var texts = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
-        await process.WaitForExitAsync(cancel);
-        return process.ExitCode == 0 ? texts[0].Trim()
-            : throw Failed(words, $"exit code {process.ExitCode}\n{texts[1].Trim()}");
-    }
-
-    static Process Start(string[] words)
-    {
         try
         {
-            return Process.Start(new ProcessStartInfo(words[0], words[1..])
+            using var nothing = File.OpenNullHandle();
+            var run = await Process.RunAndCaptureTextAsync(new ProcessStartInfo(words[0], words[1..])
             {
-                RedirectStandardInput = true,
+                StandardInputHandle = nothing,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 WorkingDirectory = "/",
                 Environment = { ["PATH"] = SearchPath },
-            })!;
+            }, cancel);
+            return run.ExitStatus.ExitCode == 0 ? run.StandardOutput.Trim()
+                : throw Failed(words, $"exit code {run.ExitStatus.ExitCode}\n{run.StandardError.Trim()}");
         }
         catch (Win32Exception e)
         {

@@ -275,7 +275,7 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>Asks a question whose default answer is no.</summary>
     public async Task<bool> AgreesAsync(string question, CancellationToken cancel)
     {
-        await Error.WriteAsync($"{question} [y/N] ");
+        await Error.WriteAsync($"{question} [y/N] ", cancel);
         // A read of the console cannot be cancelled.
         return (await Task.Run(Input.ReadLine, cancel).WaitAsync(cancel))?.Trim().ToLowerInvariant() is "y" or "yes";
     }

@@ -226,7 +226,8 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             && !watch.IsStalled(new ProgressCounters(Lines + StopExtensions, 0, ProcessorTime), clock.Elapsed))
         {
             whileWaiting?.Invoke();
-            if (await Task.WhenAny(ended, Task.Delay(PollInterval)) == ended)
+            await ended.WaitAsync(PollInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCompleted)
                 return true;
         }
         await KillAsync(CancellationToken.None);

@@ -19,15 +19,15 @@ static class MailChannel
         var (security, port) = url.Scheme == "smtps" ? (SecureSocketOptions.SslOnConnect, TlsPort)
             : (url.IsLoopback ? SecureSocketOptions.None : SecureSocketOptions.StartTls, SubmissionPort);
         using var mail = Compose(channel, network, message);
-        using var client = message.Events is [{ Kind: NetworkEvent.Test }] ? new SmtpClient() : new LenientClient();
+        using var client = new SmtpClient();
         // As for HTTPS: a revocation list that cannot be fetched must not hold back an alarm.
         (client.CheckCertificateRevocation, client.LocalDomain) = (false, network);
         port = url.Port > 0 ? url.Port : port;
         await ConnectAsync(client, url.IdnHost, port, security, cancel);
         if (url.UserInfo.Split(':', 2) is [var user, var password])
         {
-            if (!client.IsSecure && client.Capabilities.HasFlag(SmtpCapabilities.StartTLS)
-                && !client.Capabilities.HasFlag(SmtpCapabilities.Authentication))
+            if (!client.IsSecure && client.Capabilities.Contains(SmtpCapability.StartTLS)
+                && !client.Capabilities.Contains(SmtpCapability.Authentication))
             {
                 await client.DisconnectAsync(quit: true, cancel);
                 // Loopback is trusted even without TLS, and its servers often have self-signed certificates.
@@ -36,7 +36,8 @@ static class MailChannel
             }
             await client.AuthenticateAsync(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password), cancel);
         }
-        await client.SendAsync(mail, cancel);
+        var isTest = message.Events is [{ Kind: NetworkEvent.Test }];
+        await client.SendAsync(isTest ? new SmtpSendRequest(mail) : new LenientRequest(mail), cancel);
         await client.DisconnectAsync(quit: true, cancel);
     }
 
@@ -70,15 +71,14 @@ static class MailChannel
     }
 
     /// <summary>A full or deleted mailbox must not keep the message from the other recipients.</summary>
-    sealed class LenientClient : SmtpClient
+    sealed class LenientRequest(MimeMessage mail) : SmtpSendRequest(mail)
     {
         string? _refusal;
 
-        protected override void OnRecipientNotAccepted(
-            MimeMessage message, MailboxAddress mailbox, SmtpResponse response)
-            => _refusal ??= $"{mailbox.Address}: {(int)response.StatusCode} {response.Response}";
+        public override void OnRecipientNotAccepted(MailboxAddress recipient, SmtpResponse response)
+            => _refusal ??= $"{recipient.Address}: {(int)response.StatusCode} {response.ResponseText}";
 
-        protected override void OnNoRecipientsAccepted(MimeMessage message)
+        public override void OnNoRecipientsAccepted()
             => throw new SendException($"the mail server accepts no recipient; {_refusal}");
     }
 }

@@ -47,12 +47,12 @@ sealed class LocalNodeHandler(RequestDelegate answer, Action<LocalNodeHandler> l
     public async ValueTask DisposeAsync()
     {
         var first = Replace(new InFlightRequests());
-        await Task.WhenAny(first.Gone, Task.Delay(DrainTimeout, hurry));
+        await first.Gone.WaitAsync(DrainTimeout, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         leave(this);
         var all = Task.WhenAll(first.Gone, Replace(null).Gone);
-        await Task.WhenAny(all, Task.Delay(AbortTimeout));
+        await all.WaitAsync(AbortTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _cut.CancelAsync();
-        await Task.WhenAny(all, Task.Delay(AbortTimeout));
+        await all.WaitAsync(AbortTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Closes the current group. New requests join the next one, or are refused if it is null.</summary>

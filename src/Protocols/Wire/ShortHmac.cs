@@ -34,7 +34,7 @@ static class ShortHmac
 
     static void Xor(Span<byte> bytes, byte pad)
     {
-        foreach (ref var one in bytes)
-            one ^= pad;
+        for (var index = 0; index < bytes.Length; index++)
+            bytes[index] ^= pad;
     }
 }

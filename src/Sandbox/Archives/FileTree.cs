@@ -82,9 +82,7 @@ static class FileTree
         catch (Exception fault) when (IsFileError(fault) || IsTooDeep(fault))
         {
             // .NET fails on read-only directories, very long paths, and names that are not UTF-8.
-            using var shell = Process.Start(
-                "/bin/sh", ["-c", """exec 2>/dev/null; chmod -R u+rwX -- "$0"; rm -rf -- "$0" """, folder]);
-            shell.WaitForExit();
+            Process.Run("/bin/sh", ["-c", """chmod -R u+rwX -- "$0"; rm -rf -- "$0" """, folder], silent: true);
         }
         // The files of a container belong to subordinate ids.
         if (Directory.Exists(folder) && SubordinateIds.OfThisProcess is { Namespace: { } users, Enter: var enter })

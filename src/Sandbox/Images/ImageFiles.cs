@@ -82,8 +82,9 @@ sealed class ImageFiles(string source) : IDisposable
     Stream Expand(Stream content) => ArchiveEntry.Magic(content) switch
     {
         [0x1F, 0x8B, ..] => Spool(new GZipStream(content, CompressionMode.Decompress, leaveOpen: true)),
-        [0x28, 0xB5, 0x2F, 0xFD] or [>= 0x50 and <= 0x5F, 0x2A, 0x4D, 0x18] => ExpandWith("zstd", content),
-        [0xFD, 0x37, 0x7A, 0x58] => ExpandWith("xz", content),
+        [0x28, 0xB5, 0x2F, 0xFD] or [>= 0x50 and <= 0x5F, 0x2A, 0x4D, 0x18]
+            => Spool(new ZstandardStream(content, CompressionMode.Decompress, leaveOpen: true)),
+        [0xFD, 0x37, 0x7A, 0x58] => ExpandXz(content),
         _ => content,
     };
 
@@ -98,10 +99,10 @@ sealed class ImageFiles(string source) : IDisposable
             ? Find(link.LinkTarget.Replace("../", ""), linksLeft - 1) : Entries[path].Content;
     }
 
-    FileStream ExpandWith(string name, Stream content)
+    FileStream ExpandXz(Stream content)
     {
-        var program = Programs.Find(name, Programs.SearchPath).FirstOrDefault()
-            ?? throw new InvalidDataException($"it is compressed with {name}; install that program, or use gzip");
+        var program = Programs.Find("xz", Programs.SearchPath).FirstOrDefault()
+            ?? throw new InvalidDataException("it is compressed with xz; install that program, or use gzip");
         using var input = CreateTemporary();
         content.CopyTo(input);
         input.Flush();
@@ -109,7 +110,7 @@ sealed class ImageFiles(string source) : IDisposable
             new ProcessStartInfo(program, ["-dcqq", input.Name]) { RedirectStandardOutput = true })!;
         var expanded = Spool(process.StandardOutput.BaseStream);
         process.WaitForExit();
-        return process.ExitCode == 0 ? expanded : throw new InvalidDataException($"{name} cannot decompress it");
+        return process.ExitCode == 0 ? expanded : throw new InvalidDataException("xz cannot decompress it");
     }
 
     FileStream Spool(Stream content)

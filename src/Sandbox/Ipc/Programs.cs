@@ -43,12 +43,10 @@ static class Programs
             limit.CancelAfter(QueryTimeMax);
             await using (var writer = process.StandardInput)
                 await writer.WriteAsync(input);
-            using StreamReader output = process.StandardOutput, errors = process.StandardError;
-            var texts = await Task.WhenAll(
-                output.ReadToEndAsync(CancellationToken.None), errors.ReadToEndAsync(CancellationToken.None));
+            var (output, _) = await process.ReadAllTextAsync(CancellationToken.None);
             await process.WaitForExitAsync(CancellationToken.None);
             cancel.ThrowIfCancellationRequested();
-            return process.ExitCode == 0 ? texts[0].Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) : null;
+            return process.ExitCode == 0 ? output.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) : null;
         }
         catch (Exception fault) when (fault is Win32Exception or IOException)
         {

@@ -3,7 +3,7 @@ namespace QuilActors.Sandbox;
 /// <summary>QuickJS, its side modules and the prelude, which the build embeds if npm is installed.</summary>
 static class JavaScriptFiles
 {
-    public const string Remedy = "install Node.js and npm (apt-get install nodejs npm), then build quil again";
+    public const string Remedy = "install Node.js 26 or later with npm, then build quil again";
 
     const string Prefix = "js/";
 

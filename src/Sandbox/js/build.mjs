@@ -1,12 +1,8 @@
 // Writes dist/: the engine, the prelude and its parts as bytecode, and the licenses of everything in them.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { build } from 'esbuild';
 import { CompileFlags, QuickJS } from 'quickjs-wasi';
-
-// The engine uses a WebAssembly feature that older versions of Node.js keep behind a flag.
-if (parseInt(process.versions.node) < 21) setFlagsFromString('--experimental-wasm-extended-const');
 
 const engine = 'node_modules/quickjs-wasi';
 const packages = new Set([engine]);

@@ -210,7 +210,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
         var (exit, output, _) = await Run("actor", "trace", "/user/admin", "--in", "--for", "1s", "-o", "jsonl");
         Assert.Equal(ExitCode.Ok, exit);
         var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line =>
-            JsonDocument.Parse(line).RootElement.GetProperty("type").GetString()).ToArray();
+            JsonElement.Parse(line).GetProperty("type").GetString()).ToArray();
         Assert.Contains("Tick", lines);
         Assert.Contains("ChainStatus", lines);
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Apps;
 using QuilActors.Cli.Tests.Up;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Tests.Shared;
 
@@ -62,7 +63,7 @@ public sealed class AppDevTests : IDisposable
             using var log = new StreamReader(new FileStream(
                 Path.Combine(home, Path.GetRelativePath(_folder, node.LogFile)), FileMode.Open, FileAccess.Read,
                 FileShare.ReadWrite | FileShare.Delete));
-            using var signal = Process.Start("sh", ["-c", $"kill {dev.Id}"]);
+            dev.Signal(PosixSignal.SIGTERM);
             await dev.WaitForExitAsync().WaitAsync(Hang.Limit);
             Assert.Equal((0, false), (dev.ExitCode, Directory.Exists(home)));
             return await log.ReadToEndAsync();

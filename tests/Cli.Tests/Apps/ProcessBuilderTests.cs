@@ -35,6 +35,21 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
         Assert.Equal("dependencies.tar.gz", first.Intersect((await BuildAsync(Install)).Archives).Single().Path);
     }
 
+    /// <summary>The hash decides what is uploaded again, and which services restart. Version 0.7.0 gives this one.
+    /// </summary>
+    [Fact]
+    public void The_hash_of_an_archive_is_the_same_in_every_release()
+    {
+        var path = $"app/{new string('é', 60)}.txt";
+        Write($"{path}|{string.Join(' ', Enumerable.Range(0, 50_000))}");
+        File.SetUnixFileMode(Path.Combine(Folder, path), UnixFileMode.UserRead);
+        File.CreateSymbolicLink($"{Folder}/app/link", Path.GetFileName(path));
+        var source = new SourceFolder($"{Folder}/app");
+
+        Assert.Equal("824697366c2d0f5a84882ed93be7a5b1a33f63040c3cb6a948872b1bbeb396aa",
+            TarPacker.Pack(source, source.Walk(_ => false), $"{Folder}/app.tar.gz", default).Sha256);
+    }
+
     [Fact]
     public async Task Modes_and_links_are_kept_and_paths_move_to_the_sandbox()
     {

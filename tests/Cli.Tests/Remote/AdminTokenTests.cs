@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Akka.Event;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Reference;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using System.Runtime.InteropServices;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
@@ -27,10 +27,10 @@ public sealed class ChildNodeTests : IDisposable
         try
         {
             var before = await WaitForFrame(node, sampler, 1, limit.Token);
-            await Signal("INT", node);
-            await Signal("HUP", node);
+            Signal(PosixSignal.SIGINT, node);
+            Signal(PosixSignal.SIGHUP, node);
             await WaitForFrame(node, sampler, before + 3, limit.Token);
-            await Signal("TERM", node);
+            Signal(PosixSignal.SIGTERM, node);
             await node.WhenEnded(limit.Token);
             Assert.Equal(0, node.ExitCode);
             Assert.NotEqual(0, node.StopExtensions);
@@ -76,11 +76,9 @@ public sealed class ChildNodeTests : IDisposable
         throw new UnreachableException();
     }
 
-    static async Task Signal(string name, ChildNode node)
+    static void Signal(PosixSignal signal, ChildNode node)
     {
-        var id = node.ProcessId!.Value.ToString(CultureInfo.InvariantCulture);
-        using var kill = Process.Start("kill", [$"-{name}", id]);
-        await kill.WaitForExitAsync();
-        Assert.Equal(0, kill.ExitCode);
+        using var process = Process.GetProcessById(node.ProcessId!.Value);
+        Assert.True(process.Signal(signal));
     }
 }

@@ -35,7 +35,7 @@ public sealed class UpSummaryTests
         Assert.Equal(8UL, summary.Frames);
         Assert.True(summary.HeadsEqual);
         Assert.Equal(12UL, summary.ProofsAccepted);
-        var json = JsonDocument.Parse(summary.ToJson()).RootElement;
+        var json = JsonElement.Parse(summary.ToJson());
         Assert.Equal("summary", json.GetProperty("kind").GetString());
         Assert.Equal("11", json.GetProperty("earnedUnits").GetProperty("n2").GetString());
         Assert.Equal("30", json.GetProperty("emissionUnits").GetString());
@@ -52,7 +52,7 @@ public sealed class UpSummaryTests
             Node("n3", 9, 0, 1, 4, NodeState.Down) with { Reverted = 8_000_000_000 },
         ];
         var summary = UpSummary.Of(samples, null);
-        var json = JsonDocument.Parse(summary.ToJson()).RootElement;
+        var json = JsonElement.Parse(summary.ToJson());
         Assert.Equal((3, "20", "8000000005"), (json.GetProperty("finalLag").GetInt32(),
             json.GetProperty("minted").GetString(), json.GetProperty("reverted").GetString()));
         Assert.Equal(

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Akka.Actor;
@@ -35,7 +34,7 @@ public class AdminGatewayTests : IAsyncLifetime
         using var response = await _client.GetAsync(path);
         var text = await response.Content.ReadAsStringAsync();
         Assert.True((int)response.StatusCode == status, $"{path}: {(int)response.StatusCode} {text}");
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     /// <summary>Reads events until one fits; the reader's place is kept in <paramref name="reader"/>.</summary>
@@ -51,7 +50,7 @@ public class AdminGatewayTests : IAsyncLifetime
             else if (line.StartsWith("event: ", StringComparison.Ordinal))
                 type = line[7..];
             else if (line.StartsWith("data: ", StringComparison.Ordinal)
-                && JsonDocument.Parse(line[6..]).RootElement is var data && fits(type, data))
+                && JsonElement.Parse(line[6..]) is var data && fits(type, data))
                 return (id, type, data);
         }
         throw new EndOfStreamException();
@@ -108,7 +107,7 @@ public class AdminGatewayTests : IAsyncLifetime
         foreach (var isDryRun in new[] { true, false })
         {
             using var response = await _client.PostAsync($"/api/v1/storage/gc?dryRun={isDryRun}", null);
-            var found = JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
+            var found = JsonElement.Parse(await response.Content.ReadAsStringAsync());
             Assert.Equal(isDryRun, found.GetProperty("isDryRun").GetBoolean());
             Assert.Equal(20, found.GetProperty("bytes").GetInt32());
             Assert.Equal(10, found.GetProperty("otherBytes").GetInt32());

@@ -32,7 +32,7 @@ public sealed class MoveTests
         using var client = server.Client();
         using var content = new StringContent(body, Encoding.UTF8, "application/json");
         using var answer = await client.PostAsync("/api/v1/shards/move", content);
-        var json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var json = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         return ((int)answer.StatusCode, (json.TryGetProperty("to", out var to)
             ? to
             : json.GetProperty("error").GetProperty("message")).GetString()!);

@@ -18,7 +18,7 @@ public sealed class ShardPlanTests
         using var client = server.Client();
         using var request = new HttpRequestMessage(new HttpMethod(method), "/api/v1/shards/" + route);
         using var answer = await client.SendAsync(request);
-        var json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var json = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         Assert.Equal((status, said), ((int)answer.StatusCode, json.TryGetProperty("error", out var error)
             ? error.GetProperty("message").GetString()
             : $"{json.GetProperty("step")} {json.GetProperty("goal")}"));

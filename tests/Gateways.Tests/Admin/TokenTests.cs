@@ -18,7 +18,7 @@ public sealed class TokenTests
         using var content = new StringContent(body ?? "", Encoding.UTF8, "application/json");
         using var answer = body is null
             ? await client.GetAsync("/api/v1/token" + path) : await client.PostAsync("/api/v1/token" + path, content);
-        return ((int)answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
+        return ((int)answer.StatusCode, JsonElement.Parse(await answer.Content.ReadAsStringAsync()));
     }
 
     [Fact]

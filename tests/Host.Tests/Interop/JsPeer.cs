@@ -126,7 +126,7 @@ sealed class JsPeer : IAsyncDisposable
     {
         while (await _process.StandardOutput.ReadLineAsync() is { } line)
             if (line.StartsWith('{'))
-                _lines.Writer.TryWrite(JsonDocument.Parse(line).RootElement);
+                _lines.Writer.TryWrite(JsonElement.Parse(line));
         _lines.Writer.Complete();
     }
 }

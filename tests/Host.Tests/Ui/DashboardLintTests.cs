@@ -25,7 +25,7 @@ public sealed class DashboardLintTests
         {
             var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
             if (!folders.Any(folder => File.Exists(Path.Combine(folder, "npm"))))
-                Skip = "npm is not installed (apt-get install npm)";
+                Skip = "npm is not installed (it comes with Node.js)";
             else if (!Directory.Exists(Path.Combine(ChromiumFactAttribute.UiFolder, "node_modules")))
                 Skip = "the dashboard's packages are not installed (npm ci in src/Host/ui)";
         }

@@ -121,6 +121,6 @@ public class DashboardTests
         }
         await process.WaitForExitAsync();
         Assert.True(process.ExitCode == 0, await errors);
-        return JsonDocument.Parse(last).RootElement;
+        return JsonElement.Parse(last);
     }
 }

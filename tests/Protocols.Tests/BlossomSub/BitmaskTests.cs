@@ -82,5 +82,5 @@ public class BitmaskTests
     static byte[] Hex(JsonElement element) => Convert.FromHexString(element.GetString()!);
 
     static JsonElement Vectors()
-        => JsonDocument.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File))).RootElement;
+        => JsonElement.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File)));
 }

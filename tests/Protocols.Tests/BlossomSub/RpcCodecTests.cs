@@ -276,5 +276,5 @@ public class RpcCodecTests
     }
 
     static JsonElement Vectors()
-        => JsonDocument.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File))).RootElement;
+        => JsonElement.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File)));
 }

@@ -105,5 +105,5 @@ public class ScoreCasesTests
         => element.TryGetProperty(name, out var value) && value.GetBoolean();
 
     static JsonElement Vectors()
-        => JsonDocument.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File))).RootElement;
+        => JsonElement.Parse(System.IO.File.ReadAllText(SharedVectors.Path(File)));
 }

@@ -162,7 +162,7 @@ public sealed class ImageReaderTests : IDisposable
         AssertRefused("holds 2 images");
     }
 
-    [ClientFact("type umoci skopeo zstd"), Trait("speed", "slow")]
+    [ClientFact("type umoci skopeo"), Trait("speed", "slow")]
     public async Task Every_format_of_skopeo_gives_the_files_that_umoci_unpacks()
     {
         await Tool.RunAsync("sh", "-ec", $$"""
@@ -177,11 +177,12 @@ public sealed class ImageReaderTests : IDisposable
             $copy oci:oci:v docker-archive:docker.tar:app:v; gzip -k docker.tar
             $copy oci:oci:v oci-archive:oci.tar
             $copy --dest-compress-format zstd docker-archive:docker.tar oci:zstd:v
+            $copy --dest-compress-format zstd:chunked docker-archive:docker.tar oci:chunked:v
             """);
         var (files, config) = Flatten($"{_folder}/oci");
         Assert.Equal(("run", "a b", "b=c", "/srv", 3000), (config.Entrypoint.Single(), config.Cmd.Single(),
             config.Environment["A"], config.WorkingDirectory, config.Port));
-        foreach (var name in (string[])["docker.tar", "docker.tar.gz", "oci.tar", "zstd"])
+        foreach (var name in (string[])["docker.tar", "docker.tar.gz", "oci.tar", "zstd", "chunked"])
             Assert.Equal(files.Hash, Flatten($"{_folder}/{name}").Files.Hash);
         File.WriteAllBytes($"{_folder}/ours.tar", files.Bytes);
         await Tool.RunAsync("sh", "-ec", $"cd {_folder}; umoci unpack --rootless --image oci:v theirs; "

@@ -82,7 +82,7 @@ sealed class StoredSizes
             return false;
         var slack = kind == things ? SlackCount : SlackBytes + (LostDisks * BytesPerLostDisk);
         if (sizes.Length >= 2 * WindowWeeks)
-            return sizes[^WindowWeeks..].Min() > sizes[..WindowWeeks].Max() + slack + ExplainedGrowthOf(kind);
+            return sizes.TakeLast(WindowWeeks).Min() > sizes.Take(WindowWeeks).Max() + slack + ExplainedGrowthOf(kind);
         return !SlowCycles.Contains(things) && sizes[^1] > sizes[0] + slack
             && sizes.Zip(sizes[1..]).All(static pair => pair.First < pair.Second);
     }

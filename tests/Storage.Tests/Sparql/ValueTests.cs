@@ -67,6 +67,31 @@ public sealed class ValueTests
         Assert.Equal(sorted, Texts($"SELECT ?x {{ VALUES ?x {{ {values} }} }} ORDER BY ?x"));
     }
 
+    [Theory]
+    [InlineData("0.1", "0.1e0")]
+    [InlineData("19.99", "1.999e1")]
+    [InlineData("0.30000000000000004", "0.30000000000000004e0")]
+    [InlineData("'0.1'^^xsd:float", "0.10000000149011612e0")]
+    public void Equal_numbers_of_different_types_leave_their_order_to_the_next_key(string one, string other)
+        => Assert.Equal("1 2 3",
+            Texts($"SELECT ?n {{ VALUES (?x ?n) {{ ({one} 3) ({other} 2) ({one} 1) }} }} ORDER BY ?x ?n"));
+
+    [Fact]
+    public void The_stored_key_of_a_decimal_is_the_double_that_its_digits_give()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 100_000; round++)
+        {
+            var value = new decimal(Bits(), round % 3 > 0 ? Bits() : 0, round % 3 > 1 ? Bits() : 0,
+                isNegative: round % 2 == 0, scale: (byte)random.Next(29));
+            var text = value.ToString(CultureInfo.InvariantCulture);
+            Assert.Equal(double.Parse(text, CultureInfo.InvariantCulture), Numeric.Nearest(value));
+        }
+        Assert.False(double.IsNegative(Numeric.Nearest(decimal.Negate(0.0m))));
+
+        int Bits() => (int)(random.NextInt64(1L << 32) >> random.Next(32));
+    }
+
     [Fact]
     public void Calendar_arithmetic_agrees_with_the_runtime()
     {

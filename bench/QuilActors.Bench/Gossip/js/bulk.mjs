@@ -1,12 +1,5 @@
 // Sends BYTES zero bytes through /qa/sink/1.0.0 of a peer and waits for its count: {"ev":"bulk","bytes":N,"seconds":S}.
 // node bulk.mjs MADDR BYTES ROUNDS
-if (!Promise.withResolvers) Object.assign(Promise, {
-  withResolvers() {
-    let a, b
-    const promise = new Promise((x, y) => { a = x; b = y })
-    return { promise, resolve: a, reject: b }
-  }
-})
 const names = ['libp2p', 'tcp', 'noise', 'yamux', 'identify', 'multiaddr']
 const [{ createLibp2p }, { tcp }, { noise }, { yamux }, { identify }, { multiaddr }] =
   await Promise.all(names.map(n => import('v3-' + n)))

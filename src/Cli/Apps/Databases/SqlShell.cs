@@ -52,7 +52,7 @@ sealed class SqlShell(CliContext context, ParseResult parsed, SqlClient client)
         while (true)
         {
             var prompt = _statement.Length > 0 ? "..." : client.InTransaction ? $"{app}*" : app;
-            await context.Error.WriteAsync($"{prompt}> ");
+            await context.Error.WriteAsync($"{prompt}> ", cancel);
             try
             {
                 if (!Add(await _lines.ReadAsync(cancel)))

@@ -22,18 +22,15 @@ sealed class LocalTools(string searchPath)
             return null;
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(path, [program == "go" ? "version" : "--version"])
+            var start = new ProcessStartInfo(path, [program == "go" ? "version" : "--version"])
             {
                 WorkingDirectory = Path.GetPathRoot(path),
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-            })!;
-            if (process.WaitForExit(QueryTimeMax))
-                return VersionDemand.NumberIn(process.StandardOutput.ReadLine() ?? "");
-            process.Kill(entireProcessTree: true);
-            return null;
+            };
+            return VersionDemand.NumberIn(Process.RunAndCaptureText(start, QueryTimeMax).StandardOutput.Split('\n')[0]);
         }
-        catch (Win32Exception)
+        catch (Exception e) when (e is Win32Exception or TimeoutException)
         {
             return null;
         }

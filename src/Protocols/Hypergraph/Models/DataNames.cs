@@ -39,7 +39,7 @@ public static class DataNames
         {
             if (Rune.IsLetterOrDigit(rune) || rune.Value is '_' or '-' or '.')
             {
-                escaped.Append(rune.ToString());
+                escaped.Append(rune);
                 continue;
             }
             foreach (var one in bytes[..rune.EncodeToUtf8(bytes)])

@@ -75,9 +75,6 @@ static class GraphContent
                 }
             }
         }
-        // DeflateStream may write nothing for an empty input, and other decoders expect a final block.
-        if (packed.Length == 0)
-            packed.Write([3, 0]);
         RequireFits(lengths.Sum(), packed.Length);
         var (key, parts) = (entropy(Kdf.KeyBytes), new List<byte[]>());
         for (var rest = packed.GetBuffer().AsSpan(0, (int)packed.Length); !rest.IsEmpty;)

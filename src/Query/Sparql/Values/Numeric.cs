@@ -65,15 +65,8 @@ readonly record struct Numeric(NumericKind Kind, decimal Exact, double Binary = 
         && double.TryParse(
             term.Text, term.Datatype == Xsd.Integer ? NumberStyles.AllowLeadingSign : Plain, Invariant, out _);
 
-    /// <summary>Rounds correctly, and so preserves order. A cast does that only for short numbers.</summary>
-    public static double Nearest(decimal value)
-    {
-        Span<int> bits = stackalloc int[4];
-        _ = decimal.GetBits(value, bits);
-        return value == 0 ? 0
-            : bits[2] == 0 && bits[1] is >= 0 and < (1 << 21) && value.Scale <= 22 ? (double)value
-            : double.Parse(value.ToString(Invariant), Invariant);
-    }
+    /// <summary>Rounds correctly, and so preserves order. Indexes store the result, which is never -0.</summary>
+    public static double Nearest(decimal value) => value == 0 ? 0 : (double)value;
 
     /// <summary>Without trailing zeros.</summary>
     public static string Shortest(decimal value) => value.ToString("0.############################", Invariant);

@@ -14,9 +14,9 @@ readonly record struct SortKey(Term? Term, int Rank, double Near = 0, decimal Ex
         null => new SortKey(null, -1),
         { Kind: not TermKind.Literal } => new SortKey(term, (int)term.Kind),
         { IsText: true } => new SortKey(term, Others),
-        // 1.5 ties with 1.5e0, so that the next key decides.
+        // 0.1 ties with 0.1e0, so that the next key decides. A double therefore counts as its shortest digits.
         _ when Numeric.Of(term) is { } number => new SortKey(term, Numbers, number.Near,
-            number.IsExact ? number.Exact : Math.Abs(number.Binary) < 1e28 ? (decimal)number.Binary : 0),
+            number.IsExact ? number.Exact : number.Cast(NumericKind.Double)?.Cast(NumericKind.Decimal)?.Exact ?? 0),
         _ when Numeric.IsTooLarge(term) => Of(Term.Literal(term.Text, Xsd.Double)) with { Term = term },
         // All types with a year share one time line.
         _ when Moment.Of(term) is { } time

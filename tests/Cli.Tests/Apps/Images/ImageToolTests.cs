@@ -20,7 +20,7 @@ public sealed class ImageToolTests : IDisposable
 
     public void Dispose() => _user.Dispose();
 
-    [ClientFact("type docker-registry skopeo umoci openssl php zstd")]
+    [ClientFact("type docker-registry skopeo umoci openssl php")]
     public async Task A_real_registry_is_read_over_TLS_with_a_password_or_with_tokens()
     {
         await ShellAsync("""

@@ -80,8 +80,7 @@ async function* secretCases() {
   }
   yield ['wrong length', secret(8, { ...hmac, length: 32 }, 'sign')];
   yield ['wrong usage', subtle.verify('HMAC', inner, bytes(1), bytes(1))];
-  // Node.js 20 misnames this error.
-  yield ['not extractable', subtle.exportKey('raw', await secret(8, hmac, 'sign')).catch(() => bytes(0))];
+  yield ['not extractable', subtle.exportKey('raw', await secret(8, hmac, 'sign'))];
   yield ['cloned key', subtle.sign('HMAC', structuredClone(inner), bytes(1))];
   yield ['off the curve', subtle.importKey('raw', bytes(65).fill(4), { name: 'ECDH', namedCurve: 'P-256' }, true, [])];
 }
