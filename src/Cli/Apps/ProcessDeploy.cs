@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
@@ -29,6 +28,12 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             Log($"{retry.UnmetPackage(PackageFolders(folder)) ?? "the member's runtime may not fit the project"}, "
                 + "so the build starts again in an image");
             plan = retry.Load();
+            return await AttemptAsync(folder, cancel);
+        }
+        catch (NoBaseImageException) when (plan.WithoutImage is { } load)
+        {
+            Log("the member cannot get that image, so the build starts again with its own Node.js");
+            plan = load();
             return await AttemptAsync(folder, cancel);
         }
     }
@@ -82,17 +87,18 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         // A build can take minutes, so the settings are checked first.
         site.Describe(Project.Source, ".", fallback: null);
         using var images = new StackBuilder(() => new(context.Environment, platform: null, Log), folder, Log);
-        var built = await ExplainAsync(() => BuilderFor(folder, images, [], cancel).BuildSiteAsync(cancel));
+        var built = await ExplainAsync(() => BuilderFor(folder, images, null, cancel).BuildSiteAsync(cancel));
         var project = site.Find(built);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
         return await ChangeClient.DeployAsync(admin, zip, cancel, Project.Flags.Outbound, project.Access);
     }
 
     ProcessBuilder BuilderFor(
-        BuildFolder folder, StackBuilder images, List<StackService> addOns, CancellationToken cancel)
+        BuildFolder folder, StackBuilder images, AppCheckView? check, CancellationToken cancel)
         => new(Project, folder, Log)
         {
-            Exports = addOns.SelectMany(static one => one.Exports).ToDictionary(),
+            Exports = (check is null ? [] : AddOnsOf(check)).SelectMany(static one => one.Exports).ToDictionary(),
+            Target = check?.Platform is { } platform ? new(platform, runtime => HasAsync(runtime, cancel)) : null,
             Import = source => images.ImportAsync(source, Project.Draft.Name, cancel),
             // A framework may build with an old runtime, and then fail its requests.
             OnInstalled = () =>
@@ -102,6 +108,12 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             },
             StoredNames = [.. DockerfileVariables.OfferedIn(context.Environment).Keys],
         };
+
+    async Task<bool> HasAsync(InstalledRuntime runtime, CancellationToken cancel)
+    {
+        var draft = Project.Draft with { Process = Project.Draft.Process with { Runtimes = [runtime] } };
+        return (await CheckAsync(draft, cancel)).Problem is null;
+    }
 
     SourceFolder[] PackageFolders(BuildFolder folder)
         => [folder.Copy.Folder(Project.Recipe.PathOf(Project.Source)), folder.Copy];
@@ -157,7 +169,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         => ExplainAsync(async () =>
         {
             var addOns = AddOnsOf(check);
-            var builder = BuilderFor(folder, stack, addOns, cancel);
+            var builder = BuilderFor(folder, stack, check, cancel);
             var image = plan.Image
                 ?? (check.ImportsArchive && Project.Flags.Image is { } path ? new ImageSource.Archive(path) : null);
             if (image is not null || plan.Compose is not null)
@@ -176,6 +188,10 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         try
         {
             return await build();
+        }
+        catch (NoBaseImageException) when (plan.WithoutImage is not null)
+        {
+            throw;
         }
         catch (CliException e) when (e is { Code: BuildShell.Failed, Hint: { } hint } && context.IsInBuild)
         {

@@ -5,7 +5,7 @@ namespace QuilActors.Cli.Shell;
 /// <summary>An error to show to the user: a one-line cause, a one-line remedy and an exit code.</summary>
 /// <param name="exitCode">One of <see cref="Shell.ExitCode"/>.</param>
 /// <param name="code">A stable word for scripts, e.g. <c>NoNode</c>.</param>
-sealed class CliException(int exitCode, string code, string message, string? hint = null, string? traceId = null)
+class CliException(int exitCode, string code, string message, string? hint = null, string? traceId = null)
     : Exception(message)
 {
     public int ExitCode { get; } = exitCode;

@@ -64,20 +64,40 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [Fact]
     public void A_project_that_ran_before_is_built_as_before_and_learns_its_choices()
     {
-        var plan = Plan(["""package.json|{"engines":{"node":">=22"},"scripts":{"start":"node a.js"}}""", "Dockerfile"]);
+        var plan = Plan(["app.py", "requirements.txt", ".python-version|3.13", "Dockerfile"]);
         Assert.True(plan is { Image: null, Project.Recipe: { Node: null, UsesImage: false }, Retry.IsUnmet: true });
         Assert.Matches("Dockerfile is not used.*-o build=dockerfile", plan.Remarks[1]);
-        Assert.Matches(">=22, but 20.1.0 .*-o build=official uses node:24", plan.Remarks[2]);
+        Assert.Matches("3.13, but 20.1.0 .*-o build=official uses python:3.13", plan.Remarks[2]);
         Assert.Equal("Dockerfile", Describe(plan.Retry.Load()));
     }
 
     [Theory]
-    [InlineData("npm start in node:24", Server)]
+    [InlineData("18.x", "node:18")]
+    [InlineData("^22.12", "node:22")]
+    [InlineData(">=22", "node:26")]
+    public void A_Node_js_project_gets_its_version_and_the_members_only_if_there_is_no_image(string range, string image)
+    {
+        var plan = Plan(
+            [$$$"""package.json|{"engines":{"node":"{{{range}}}"},"scripts":{"start":"a"}}""", "Dockerfile"]);
+        Assert.Equal($"npm start in {image}", Describe(plan));
+
+        var installed = plan.WithoutImage!();
+
+        Assert.True(installed is { Project.Recipe.UsesImage: false, WithoutImage: null, Retry: null });
+        Assert.Contains($"{range}, but 20.1.0 is installed; -o build=official uses {image}", installed.Remarks[1]);
+    }
+
+    [Fact]
+    public void An_image_that_the_user_has_chosen_is_never_left_out()
+        => Assert.Null(Plan([Server, ".nvmrc|18"], new() { Method = BuildMethod.Official }).WithoutImage);
+
+    [Theory]
+    [InlineData("npm start in node:26", Server)]
     [InlineData("npm start in node:22", Server, ".nvmrc|v22.3.0")]
     [InlineData("Dockerfile", Server, "Dockerfile")]
-    [InlineData("npm start in node:24", Server, "Dockerfile", "Procfile|mail: node mail.js")]
-    [InlineData("site in node:24", "index.html", "vite|")]
-    [InlineData("site in node:24", "vite|", "app.conf|name = shop, build = \"npm run build\", site.folder = dist")]
+    [InlineData("npm start in node:26", Server, "Dockerfile", "Procfile|mail: node mail.js")]
+    [InlineData("site in node:26", "index.html", "vite|")]
+    [InlineData("site in node:26", "vite|", "app.conf|name = shop, build = \"npm run build\", site.folder = dist")]
     [InlineData("site", "index.html")]
     [InlineData("./a", "Procfile|web: ./a", "Gemfile")]
     [InlineData("python3 app.py in python:3.11", "app.py", "pyproject.toml|[project]\nrequires-python = \"~=3.11.2\"")]
@@ -85,6 +105,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [InlineData("bundle exec rackup -p $PORT in ruby:3.2.2", "config.ru", "Gemfile|ruby '3.2.2'")]
     [InlineData("php -S 127.0.0.1:$PORT -t . in php:8.4-cli", "index.php",
         """composer.json|{"require":{"php":"^8.1"}}""")]
+    [InlineData("dotnet a.dll in mcr.microsoft.com/dotnet/sdk:11.0", "a.csproj")]
     [InlineData("dotnet a.dll in mcr.microsoft.com/dotnet/sdk:8.0", "a.csproj|<TargetFramework>net8.0<")]
     public void A_member_without_the_runtime_uses_an_image(string result, params string[] files)
         => Assert.Equal(result, Describe(Plan(files, hasRuntimes: false)));
@@ -92,7 +113,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [Theory]
     [InlineData(nameof(BuildMethod.Dockerfile), "Dockerfile")]
     [InlineData(nameof(BuildMethod.Installed), "npm start")]
-    [InlineData(nameof(BuildMethod.Official), "npm start in node:24")]
+    [InlineData(nameof(BuildMethod.Official), "npm start in node:26")]
     [InlineData(nameof(BuildMethod.Site), "site")]
     public void A_flag_overrides_the_detection(string method, string result) => Assert.Equal(result, Describe(
         Plan([Server, "Dockerfile", "index.html"], new() { Method = Enum.Parse<BuildMethod>(method) }, false)));
@@ -106,7 +127,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     {
         var plan = Plan(["""package.json|{"scripts":{"start":"pnpm --filter web start"}}""", "pnpm-lock.yaml"]);
         var text = OfficialImage.Dockerfile(plan.Project, ProcessBuilder.Required(plan.Project), []);
-        Assert.Equal("npm start in node:24", Describe(plan));
+        Assert.Equal("npm start in node:26", Describe(plan));
         Assert.Contains($"COPY --from=build {OfficialImage.Tools}", text);
     }
 
@@ -117,7 +138,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
         Assert.False(retry.IsPromising(new SourceFolder(Shop)));
         Write("""shop/node_modules/astro/package.json|{"engines":{"node":">=22.12.0"}}""");
         Assert.True(retry.IsPromising(new SourceFolder(Shop)));
-        Assert.Equal("site in node:24", Describe(retry.Load()));
+        Assert.Equal("site in node:26", Describe(retry.Load()));
     }
 
     [Theory]

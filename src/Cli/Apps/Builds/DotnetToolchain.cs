@@ -1,7 +1,9 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
 
@@ -9,6 +11,8 @@ namespace QuilActors.Cli.Apps;
 sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
 {
     const string RuntimeConfig = ".runtimeconfig.json", Published = "../published", HerokuOutput = "bin/publish";
+
+    const string SdkChoice = "global.json";
 
     readonly List<string> _projects = [.. source.Find("*.?sproj", depth: source.Find("*.sln*").Count > 0 ? 3 : 0)
         .Where(static file => Path.GetExtension(file) is ".csproj" or ".fsproj")];
@@ -30,7 +34,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
 
     public override VersionDemand? Demand => Framework is { } release ? new(Project!, $">={release}") : null;
 
-    public override string Tag => Framework ?? "10.0";
+    public override string Tag => Framework ?? $"{Environment.Version.Major}.0";
 
     public override string Image => $"mcr.microsoft.com/dotnet/sdk:{Tag}";
 
@@ -47,9 +51,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
         from name in (string[])["bin", "obj"]
         select project[..(project.LastIndexOf('/') + 1)] + name;
 
-    /// <summary>A project can rename its assembly, which only the build reveals.</summary>
-    string? Assembly => source.Find($"*{RuntimeConfig}") is [var config] ? config[..^RuntimeConfig.Length]
-        : Path.GetFileNameWithoutExtension(Project);
+    string? Assembly => AssemblyIn(source);
 
     /// <summary>Where the published files go. ASP.NET looks for wwwroot and its settings in the working directory.
     /// </summary>
@@ -85,8 +87,17 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
-        await shell.RunAsync(
-            $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} --disable-build-servers", cancel);
+        await AllowInstalledSdkAsync(shell, cancel);
+        var publish = $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} --disable-build-servers";
+        await shell.RunAsync(publish, cancel);
+        if (shell.Target is { } nodes && RuntimeOf(source.Folder(Published)) is { Packages.Count: > 0 } needed
+            && !await nodes.HasAsync(needed) && await nodes.HasAsync(needed with { Packages = [] }))
+        {
+            // The `dotnet` of any later release starts such an app on the app's own runtime.
+            shell.Say($"the node lacks the runtime of .NET {needed.Version}, so the app gets its own copy");
+            FileTree.Delete(source.PathOf(Published));
+            await shell.RunAsync($"{publish} --self-contained -r {nodes.Platform}", cancel);
+        }
         foreach (var folder in OutputFolders.Select(source.PathOf).Where(Directory.Exists))
             Directory.Delete(folder, recursive: true);
         var output = source.Folder(Output).Root;
@@ -103,18 +114,52 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
     }
 
     /// <summary>Assemblies from packages come without symbols.</summary>
-    public override bool IsDependency(string name) => Matches && (name == "runtimes"
+    public override bool IsDependency(string name) => Matches && (name == "runtimes" || Path.GetExtension(name) == ".so"
         || Path.GetExtension(name) == ".dll" && !source.Has(Path.ChangeExtension(name, ".pdb")));
 
     /// <summary>The target frameworks count, not the version of the SDK.</summary>
     public override InstalledRuntime Requirement(InstalledRuntime local)
+        => RuntimeOf(source) ?? base.Requirement(local);
+
+    /// <summary>A project can rename its assembly, which only the build reveals.</summary>
+    string? AssemblyIn(SourceFolder built)
+        => built.Find($"*{RuntimeConfig}") is [var config] ? config[..^RuntimeConfig.Length]
+            : Path.GetFileNameWithoutExtension(Project);
+
+    /// <summary>A self-contained app needs no framework, but a <c>dotnet</c> that is not older than itself.</summary>
+    InstalledRuntime? RuntimeOf(SourceFolder built)
     {
-        var options = source.Read(Assembly + RuntimeConfig) is { Length: > 0 } json
+        var options = built.Read(AssemblyIn(built) + RuntimeConfig) is { Length: > 0 } json
             ? JsonNode.Parse(json)?["runtimeOptions"] : null;
         var frameworks = (options?["frameworks"]?.AsArray() ?? []).Append(options?["framework"]).OfType<JsonNode>()
             .ToList();
-        return frameworks is [var first, ..]
+        return (frameworks.FirstOrDefault() ?? options?["includedFrameworks"]?[0]) is { } first
             ? new(Runtime, $"{first["version"]}", frameworks.ConvertAll(one => $"{one["name"]}=={one["version"]}"))
-            : base.Requirement(local);
+            : null;
+    }
+
+    /// <summary>A later SDK also builds for earlier frameworks. Only the build's copy of the file changes.</summary>
+    async Task AllowInstalledSdkAsync(BuildShell shell, CancellationToken cancel)
+    {
+        if (!source.Has(SdkChoice) || await shell.SucceedsAsync("dotnet --version", cancel))
+            return;
+        JsonNode? choice;
+        try
+        {
+            choice = JsonNode.Parse(source.Read(SdkChoice),
+                documentOptions: new() { CommentHandling = JsonCommentHandling.Skip });
+        }
+        catch (JsonException e)
+        {
+            throw new CliException(ExitCode.Usage, "Settings",
+                $"{SdkChoice}:{e.LineNumber + 1}: this is not valid JSON", "correct the file");
+        }
+        if ((choice as JsonObject)?["sdk"] is not JsonObject sdk)
+            return;
+        shell.Say($"no installed SDK fits {SdkChoice}, so a later one may build the project for its own framework");
+        sdk["rollForward"] = "latestMajor";
+        // It may be a link to a file of the developer.
+        File.Delete(source.PathOf(SdkChoice));
+        await File.WriteAllTextAsync(source.PathOf(SdkChoice), choice.ToJsonString(), cancel);
     }
 }

@@ -8,7 +8,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
 {
     public const string Manifest = "package.json", Modules = "node_modules";
 
-    public const int DefaultRelease = 24;
+    public const int DefaultRelease = 26;
 
     static readonly string[] VersionFiles = [".nvmrc", ".node-version"];
 
@@ -25,7 +25,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
     public override VersionDemand? Demand
         => (Build is null ? null : DemandIn(Build.Package.Folder)) ?? DemandIn(source);
 
-    public override string Tag => VersionDemand.TagFor(Demand, $"{DefaultRelease}", "22", "20", "18", "16", "26");
+    public override string Tag => VersionDemand.TagFor(Demand, $"{DefaultRelease}", "24", "22", "20", "18", "16");
 
     public override string Image => $"node:{Tag}";
 
@@ -148,7 +148,8 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
             return false;
         if (version is not ['1', '.', ..])
             return true;
-        shell.Say($"warning: the project needs a later Yarn than {version}, so {Otherwise}; run `corepack enable`");
+        shell.Say($"warning: the project needs a later Yarn than {version}, so {Otherwise}; "
+            + "run `npm install --global corepack`");
         return false;
     }
 

@@ -32,6 +32,9 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <inheritdoc cref="BuildShell.OnInstalled"/>
     public Action? OnInstalled { get; init; }
 
+    /// <inheritdoc cref="BuildShell.Target"/>
+    public BuildTarget? Target { get; init; }
+
     /// <summary>The names of the stored variables that build steps get.</summary>
     public IReadOnlyList<string> StoredNames { get; init; } = [];
 
@@ -232,7 +235,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     {
         var starter = project.IsDetected ? Array.Find(toolchains, static one => one.FindCommand() is not null) : null;
         var shell = new BuildShell(folder.Copy.Root, say)
-        { MayUseNodesPackages = starter?.MayBeTooling != true, OnInstalled = OnInstalled };
+        { MayUseNodesPackages = starter?.MayBeTooling != true, OnInstalled = OnInstalled, Target = Target };
         foreach (var (name, value) in VariablesOf(toolchains, hasDatabase ? folder.PathOf("scratch.db") : null))
             shell.Variables[name] = value;
         if (!string.IsNullOrWhiteSpace(project.Build))

@@ -27,6 +27,9 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>Is called between the steps of a <see cref="NodeBuild"/>, and may end it with an exception.</summary>
     public Action? OnInstalled { get; init; }
 
+    /// <summary>Null if the build cannot ask where the app will run.</summary>
+    public BuildTarget? Target { get; init; }
+
     public void Say(string line) => say(line);
 
     /// <summary>Whether the developer has the project's own tool. If not, it warns.</summary>
@@ -55,6 +58,14 @@ sealed class BuildShell(string folder, Action<string> say)
             say($"warning: `{command}` failed, so {otherwise}");
             return false;
         }
+    }
+
+    /// <summary>Runs a command that is only a question, and so stays out of the log.</summary>
+    public async Task<bool> SucceedsAsync(string command, CancellationToken cancel)
+    {
+        var start = StartInfo(command);
+        start.RedirectStandardError = true;
+        return (await Process.RunAndCaptureTextAsync(start, cancel)).ExitStatus.ExitCode == 0;
     }
 
     /// <param name="onLine">Also receives the output.</param>

@@ -65,8 +65,14 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
         {
             if (log.Note is { } note)
                 say(note);
-            throw new CliException(e.ExitCode, e.Code,
-                $"{name}:{failed.Line}: the step `{log.Summary}` failed; nothing was deployed");
+            var message = $"{name}:{failed.Line}: the step `{log.Summary}` failed; nothing was deployed";
+            throw failed.Keyword == "FROM" ? new NoBaseImageException(e.ExitCode, message)
+                : new CliException(e.ExitCode, e.Code, message);
+        }
+        catch (CliException e) when (input is not null)
+        {
+            // Buildah has not reached the first step.
+            throw new NoBaseImageException(e.ExitCode, e.Message, e.Hint);
         }
         var id = (await File.ReadAllTextAsync(idFile.Path, cancel)).Trim().Split(':')[^1];
         await shell.RunAsync(Line(tool == Buildah
@@ -117,7 +123,7 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
             if (candidate == found[^1] || await Programs.QueryAsync(candidate.path, ["info"], cancel) is not null)
                 return candidate;
         }
-        throw new CliException(ExitCode.NotFound, BuildShell.Failed,
+        throw new NoBaseImageException(ExitCode.NotFound,
             $"a Dockerfile needs {string.Join(" or ", wanted)} on your PATH",
             "install it, or build elsewhere and name the result with --image");
     }

@@ -79,6 +79,13 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
 
     static string List(IEnumerable<string> words) => string.Join(" and ", words);
 
+    static string DescribeUnmet((Toolchain Toolchain, int[] Version) one)
+        => $"{one.Toolchain.Demand!.Origin} asks for {one.Toolchain.Title} {one.Toolchain.Demand.Range}, "
+            + $"but {string.Join('.', one.Version)} is installed";
+
+    DeployPlan ChooseWith(BuildMethod method)
+        => new BuildChooser(path, flags with { Method = method }, shell).Choose()!;
+
     string Advise(string flag, string value) => flags.Advice.Flag(flag, value);
 
     string Advise(BuildMethod method) => Advise(BuildFlags.Build, $"{method}".ToLowerInvariant());
@@ -169,6 +176,10 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         var cause = IsOnMember && MayChoose && lacks != "" ? $", because the member lacks {lacks}" : null;
         if (cause is not null && PrefersDockerfile && ProcessProject.DescribesProcess(path))
             return FromDockerfile(Dockerfile!, $", which is used{cause[1..]}");
+        // The version that a Node.js project names also decides over a later one, which may have dropped its APIs.
+        var prefersImage = cause is null && IsOnMember && MayChoose && toolchains is [NodeToolchain] && unmet is [_];
+        if (prefersImage)
+            cause = $", because {DescribeUnmet(unmet[0])}";
         if (cause is not null || flags.Method == BuildMethod.Official)
             project = project with { Recipe = recipe with { UsesImage = true } };
         if (Dockerfile is { } unused && flags.Method == BuildMethod.Auto)
@@ -176,23 +187,20 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (project.Recipe.UsesImage)
         {
             var images = List(OfficialImage.Check(project, toolchains).Select(static one => one.Image));
-            return Plan($"building in the official image {images}{cause}", BuildMethod.Installed);
+            return Plan($"building in the official image {images}{cause}", BuildMethod.Installed) with
+            { WithoutImage = prefersImage ? () => ChooseWith(BuildMethod.Installed) : null };
         }
-        foreach (var (toolchain, version) in unmet)
-        {
-            _remarks.Add($"warning: {toolchain.Demand!.Origin} asks for {toolchain.Title} {toolchain.Demand.Range}, "
-                + $"but {string.Join('.', version)} is installed; "
-                + $"{Advise(BuildMethod.Official)} uses {toolchain.Image}");
-        }
+        foreach (var one in unmet)
+            _remarks.Add($"warning: {DescribeUnmet(one)}; {Advise(BuildMethod.Official)} uses {one.Toolchain.Image}");
         if (toolchains is [] || flags.SkipsBuild)
             return Plan(recipe.IsSite ? "hidden files such as .git and .env are not served" : "using no runtime", null);
         var plan = Plan($"building with the installed {runtimes}", BuildMethod.Official);
         if (!IsOnMember || !MayChoose)
             return plan;
-        var other = flags with { Method = PrefersDockerfile ? BuildMethod.Dockerfile : BuildMethod.Official };
+        var other = PrefersDockerfile ? BuildMethod.Dockerfile : BuildMethod.Official;
         return plan with
         {
-            Retry = new(() => new BuildChooser(path, other, shell).Choose()!, _tools)
+            Retry = new(() => ChooseWith(other), _tools)
             { IsUnmet = unmet is [_, ..] || toolchains.Exists(one => one.Manager is { } tool && !_tools.Has(tool)) },
         };
 

@@ -19,6 +19,9 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
     /// <summary>Null if a build that fails is not repeated in an image.</summary>
     public BuildRetry? Retry { get; init; }
 
+    /// <summary>Gives the plan for a member that cannot get the official image; null if that ends the deploy.</summary>
+    public Func<DeployPlan>? WithoutImage { get; init; }
+
     /// <summary>The absolute path of the project's folder.</summary>
     public static string FolderOf(string path, ComposeFlags compose) => FilesOf(path, compose) is [var first, ..]
         ? Path.GetDirectoryName(Path.GetFullPath(NamedFile.Require(first, "name a Compose file, or the app's folder")))!

@@ -5,6 +5,10 @@ static class RuntimeMatch
 {
     const string Remedy = "install it there, or deploy with --image";
 
+    /// <summary>A member builds for the runtime that it has, or adds the project's own.</summary>
+    const string RebuildRemedy
+        = "install that version there, or build the app again on a member, by a push or `quil app deploy --remote`";
+
     /// <returns>What the machine lacks, with the remedy; null if it matches.</returns>
     public static string? Problem(AppProcess process, ProcessSupport machine)
     {
@@ -42,9 +46,13 @@ static class RuntimeMatch
             _ => present.Major >= wanted.Major,
         };
         if (!isCompatible)
-            return $"the app needs {built.Name} {built.Version}, but the node has {found.Version}; {Remedy}";
-        return MissingPackage(built, found) is { } missing
-            ? $"the {built.Name} package {missing} is missing; {Remedy}" : null;
+            return Mismatch($"{built.Name} {built.Version}");
+        return MissingPackage(built, found) is not { } missing ? null
+            : built.Name == InstalledRuntime.Dotnet ? Mismatch(missing.Replace("==", " "))
+            : $"the {built.Name} package {missing} is missing; {Remedy}";
+
+        string Mismatch(string needed)
+            => $"the app needs {needed}, but the node has {found.Name} {found.Version}; {RebuildRemedy}";
     }
 
     static string? MissingPackage(InstalledRuntime built, InstalledRuntime found)
