@@ -17,10 +17,6 @@ python3 -c 'import django, flask, gunicorn' 2>/dev/null || PATH=/usr/bin:$PATH
 export NEXT_TELEMETRY_DISABLED=1 npm_config_update_notifier=false npm_config_audit=false PIP_NO_INDEX=1
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true NuGetAudit=false
 export GOPROXY=off GOTOOLCHAIN=local npm_config_build_from_source=true
-if command -v node >/dev/null; then
-  npm_config_nodedir=$(node -p 'path.join(process.execPath, "../..")')
-  export npm_config_nodedir
-fi
 
 q() { QUIL_HOME=$home "${quil[@]}" --timeout 120 "$@"; }
 while_waiting() { kill -0 "$network" 2>/dev/null || fail "quil up ended: $(tail -3 "$home.log")"; }

@@ -102,6 +102,8 @@ sealed class BuildMachine(
                 ["QUIL_REGISTRY_MIRROR"] = $"{settings.Mirror}",
                 ["COMPOSER_ALLOW_SUPERUSER"] = "1",
                 ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+                ["DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE"] = "true",
+                ["DOTNET_NOLOGO"] = "1",
             },
         };
     }

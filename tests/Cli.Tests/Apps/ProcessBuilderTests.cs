@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Os;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;
@@ -90,6 +91,34 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
         Assert.Null((await BuildAsync("")).Platform);
         Write("server", arm);
         Assert.Equal("linux-arm64", (await BuildAsync("")).Platform);
+    }
+
+    [ClientFact("""type npm g++ make && test -e "$(dirname "$(node -p process.execPath)")"/../include/node/node.h""")]
+    [Trait("speed", "slow")]
+    public async Task A_native_module_compiles_without_a_download_and_ties_the_version_to_its_Node_js()
+    {
+        Write("""package.json|{"scripts":{"start":"node a.js"}}""",
+            "binding.gyp|{'targets': [{'target_name': 'a', 'sources': ['a.cc']}]}",
+            "a.cc|#include <node_api.h>\nNAPI_MODULE_INIT() { return exports; }",
+            "app.conf|vars.NODEJS_ORG_MIRROR = \"http://127.0.0.1:1\"");
+
+        var process = await BuildProjectAsync();
+
+        Assert.Contains("build/Release/a.node", _packed.Keys);
+        Assert.Matches(@"needs node \d+.*but the node has node 99.0.0; .*build the app again", RuntimeMatch.Problem(
+            process, new(null, process.Platform!, [new(InstalledRuntime.Node, "99.0.0", [])])));
+    }
+
+    [Fact]
+    public async Task A_Buildah_that_cannot_run_is_not_blamed_on_the_project()
+    {
+        Write("Dockerfile|FROM scratch", "tools/buildah|#!/bin/sh\nexit 1");
+        File.SetUnixFileMode($"{Folder}/tools/buildah", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var variables = new Dictionary<string, string> { ["PATH"] = $"{Folder}/tools", ["XDG_CACHE_HOME"] = Folder };
+        using var importer = new ImageImporter(variables.GetValueOrDefault, platform: null, _log.Add);
+
+        await Assert.ThrowsAsync<NoBaseImageException>(
+            () => importer.ImportAsync(new ImageSource.Build(Folder), default));
     }
 
     [Fact]

@@ -83,6 +83,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
+        UseInstalledHeaders(shell);
         if (Build is not null)
         {
             await RunAsync(Build, shell, cancel);
@@ -117,11 +118,19 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
         var other => other,
     };
 
+    /// <summary>To compile a native module, node-gyp would otherwise download the headers.</summary>
+    static void UseInstalledHeaders(BuildShell shell)
+    {
+        var prefix = Path.GetDirectoryName(Path.GetDirectoryName(new LocalTools(shell.SearchPath).PathOf("node")));
+        if (prefix is not null && File.Exists(Path.Join(prefix, "include/node/node.h")))
+            shell.Variables.TryAdd("npm_package_config_node_gyp_nodedir", prefix);
+    }
+
     async Task RunAsync(NodeBuild build, BuildShell shell, CancellationToken cancel)
     {
         foreach (var (name, value) in build.Variables())
             shell.Variables.TryAdd(name, value);
-        var path = shell.Variables.GetValueOrDefault("PATH") ?? Sandbox.Programs.SearchPath;
+        var path = shell.SearchPath;
         // An installed Yarn is usually the first one, which cannot stand in for its successors.
         if (build.ManagerPackage is { } package && (package[0] == '@' || !new LocalTools(path).Has(build.Manager)))
         {

@@ -30,13 +30,15 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>Null if the build cannot ask where the app will run.</summary>
     public BuildTarget? Target { get; init; }
 
+    public string SearchPath => Variables.GetValueOrDefault("PATH") ?? Programs.SearchPath;
+
     public void Say(string line) => say(line);
 
     /// <summary>Whether the developer has the project's own tool. If not, it warns.</summary>
     /// <param name="otherwise">What the build does without it.</param>
     public bool Has(string tool, string otherwise)
     {
-        var path = Variables.GetValueOrDefault("PATH") ?? Programs.SearchPath;
+        var path = SearchPath;
         // On Windows, a tool may be a script instead of an .exe file.
         if (Programs.Find(tool, path).Any() || Programs.Folders(path).Any(one => File.Exists(Path.Combine(one, tool))))
             return true;

@@ -69,9 +69,9 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
             throw failed.Keyword == "FROM" ? new NoBaseImageException(e.ExitCode, message)
                 : new CliException(e.ExitCode, e.Code, message);
         }
-        catch (CliException e) when (input is not null)
+        catch (CliException e) when (tool == Buildah)
         {
-            // Buildah has not reached the first step.
+            // It has not reached the first step, as on a member that cannot run it.
             throw new NoBaseImageException(e.ExitCode, e.Message, e.Hint);
         }
         var id = (await File.ReadAllTextAsync(idFile.Path, cancel)).Trim().Split(':')[^1];
