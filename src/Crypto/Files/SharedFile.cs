@@ -20,7 +20,7 @@ sealed partial class SharedFile : IDisposable
 {
     const int ReadWrite = 2, NonBlocking = 0x800, CloseOnExec = 0x80000;
     const int CurrentDirectory = -100, OfLinkItself = 0x100, OfDescriptor = 0x1000, BasicStatus = 0x7ff;
-    const int GetLock = 36, SetLock = 37, TypeMask = 0xf000, RegularType = 0x8000;
+    const int SetFlags = 4, GetLock = 36, SetLock = 37, TypeMask = 0xf000, RegularType = 0x8000;
     const int NoSuchFile = 2, TryAgain = 11, AccessDenied = 13;
 
     readonly string _path;
@@ -37,6 +37,13 @@ sealed partial class SharedFile : IDisposable
             throw new IOException($"{Path.GetFileName(path)} is not a regular file");
         }
         _inode = status.Inode;
+        // The flag only kept a pipe from blocking the open. While it is set, .NET ignores the offsets of reads.
+        if (Control(descriptor, SetFlags, 0) != 0)
+        {
+            var error = LastError(path);
+            Handle.Dispose();
+            throw error;
+        }
     }
 
     public SafeFileHandle Handle { get; }
@@ -91,6 +98,9 @@ sealed partial class SharedFile : IDisposable
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle file, int command, ref RangeLock range);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(int descriptor, int command, nint argument);
 
     /// <summary>struct flock on 64-bit systems.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 32)]

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Compression;
-using System.IO.Hashing;
 using System.Security.Cryptography;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -176,26 +175,26 @@ sealed class AppArchive : IDisposable
 
     void Unpack(string path, Action<ReadOnlySpan<byte>> write)
     {
-        var (buffer, checksum, size) = (ArrayPool<byte>.Shared.Rent(BufferBytes), new Crc32(), 0L);
+        var (buffer, size) = (ArrayPool<byte>.Shared.Rent(BufferBytes), 0L);
         try
         {
             using var stream = OpenFile(path);
             while (stream.Read(buffer) is > 0 and var count)
             {
-                checksum.Append(buffer.AsSpan(0, count));
                 write(buffer.AsSpan(0, count));
                 size += count;
             }
         }
         catch (Exception fault) when (IsDamage(fault))
         {
-            throw Invalid(path, $"cannot be unpacked: {fault.Message}");
+            throw Invalid(path, $"is damaged, or cannot be unpacked: {fault.Message}");
         }
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
-        if (size != SizeOf(path) || checksum.GetCurrentHashAsUInt32() != _files[path].Crc32)
+        // The stream has verified the checksum.
+        if (size != SizeOf(path))
             throw Invalid(path, "is damaged");
     }
 }

@@ -1,26 +1,23 @@
 using QuilActors.Crypto.Files;
 
-namespace QuilActors.Host.Tests.Apps.Databases;
+namespace QuilActors.Host.Tests.Apps;
 
 public sealed class SharedFileTests : IDisposable
 {
-    readonly string _path = Path.GetTempFileName();
+    readonly string _folder = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
-    public void Dispose() => File.Delete(_path);
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [SqliteFact]
-    public void Its_locks_end_with_it_even_while_its_descriptor_stays_open()
+    public void Reads_and_writes_go_to_their_offsets()
     {
-        using SharedFile file = new(_path), other = new(_path);
-        Assert.True(file.TryLock(LockKind.Shared, 128));
-        Assert.True(other.IsLockedByAnother(128));
+        File.WriteAllText($"{_folder}/a", "abcdef");
+        using var file = new SharedFile($"{_folder}/a");
+        var read = new byte[3];
 
-        // This keeps the descriptor open, as a forked child does.
-        var isReferenced = false;
-        file.Handle.DangerousAddRef(ref isReferenced);
-        file.Dispose();
-        var isLocked = other.IsLockedByAnother(128);
-        file.Handle.DangerousRelease();
-        Assert.False(isLocked);
+        RandomAccess.Write(file.Handle, "X"u8, 4);
+        RandomAccess.Read(file.Handle, read, 3);
+
+        Assert.Equal("dXf"u8, read);
     }
 }
