@@ -88,12 +88,18 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     }
 
     [Fact]
+    public void Another_minor_version_of_Node_js_needs_no_image() => Assert.Equal("npm start",
+        Describe(Plan(["""package.json|{"engines":{"node":"20.0.0"},"scripts":{"start":"a"}}"""])));
+
+    [Fact]
     public void An_image_that_the_user_has_chosen_is_never_left_out()
         => Assert.Null(Plan([Server, ".nvmrc|18"], new() { Method = BuildMethod.Official }).WithoutImage);
 
     [Theory]
     [InlineData("npm start in node:26", Server)]
     [InlineData("npm start in node:22", Server, ".nvmrc|v22.3.0")]
+    [InlineData("npm start in node:22", Server, ".nvmrc|# 18 has ended\r\n22\r\n")]
+    [InlineData("npm start in node:20", Server, ".nvmrc|lts/iron # until 22 is tested")]
     [InlineData("Dockerfile", Server, "Dockerfile")]
     [InlineData("npm start in node:26", Server, "Dockerfile", "Procfile|mail: node mail.js")]
     [InlineData("site in node:26", "index.html", "vite|")]

@@ -109,7 +109,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
             .FirstOrDefault(static one => one is not null) ?? PinnedByTools(folder, "node", parts: 1)
             ?? VersionDemand.Of($"engines in {Manifest}", new PackageJson(folder).Text("engines", "node"));
 
-    static string NumberOf(string release) => release.Trim().ToLowerInvariant() switch
+    static string NumberOf(string release) => VersionDemand.WithoutComments(release).ToLowerInvariant() switch
     {
         "lts/hydrogen" => "18",
         "lts/iron" => "20",

@@ -18,13 +18,19 @@ sealed partial record VersionDemand(string Origin, string Range)
     [GeneratedRegex(@"([0-9][\w.]*) +- +")]
     private static partial Regex Hyphen();
 
+    [GeneratedRegex("#.*")]
+    private static partial Regex Comment();
+
     /// <returns>Null if the text names no version.</returns>
     public static VersionDemand? Of(string origin, string? range)
         => range is { Length: <= CharsMax } && NumberIn(range) is not null ? new(origin, range.Trim()) : null;
 
     /// <summary>For a file that names one version, of which only the first parts matter.</summary>
     public static VersionDemand? Pinned(string origin, string? text, int parts)
-        => NumberIn(text ?? "") is { } number ? new(origin, string.Join('.', number.Take(parts))) : null;
+        => NumberIn(WithoutComments(text ?? "")) is { } number ? new(origin, string.Join('.', number.Take(parts)))
+            : null;
+
+    public static string WithoutComments(string text) => Comment().Replace(text, "").Trim();
 
     /// <summary>The first version in a text; null for none.</summary>
     public static int[]? NumberIn(string text)

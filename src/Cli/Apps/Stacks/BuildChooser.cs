@@ -177,7 +177,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (cause is not null && PrefersDockerfile && ProcessProject.DescribesProcess(path))
             return FromDockerfile(Dockerfile!, $", which is used{cause[1..]}");
         // The version that a Node.js project names also decides over a later one, which may have dropped its APIs.
-        var prefersImage = cause is null && IsOnMember && MayChoose && toolchains is [NodeToolchain] && unmet is [_];
+        var prefersImage = cause is null && IsOnMember && MayChoose && toolchains is [NodeToolchain node]
+            && unmet is [(_, [var major, ..])] && node.Tag != $"{major}";
         if (prefersImage)
             cause = $", because {DescribeUnmet(unmet[0])}";
         if (cause is not null || flags.Method == BuildMethod.Official)
