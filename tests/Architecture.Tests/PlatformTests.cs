@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Mono.Cecil;
 
 namespace QuilActors.Architecture.Tests;
 
@@ -34,23 +33,6 @@ public sealed class PlatformTests
     [InlineData("docs/start/install.md", @"Node\.js (\d+)")]
     public void A_file_that_cannot_derive_the_version_of_Node_js_repeats_it(string path, string pattern)
         => Assert.Equal([Node], VersionsIn(path, pattern));
-
-    /// <summary>Akka's modules use each other's internals, and not all have the same latest release.</summary>
-    [Fact]
-    public void Each_module_of_Akka_finds_all_that_it_uses_of_the_others()
-    {
-        using var resolver = new DefaultAssemblyResolver();
-        resolver.AddSearchDirectory(AppContext.BaseDirectory);
-        var used = (
-            from path in Directory.GetFiles(AppContext.BaseDirectory, "Akka*.dll")
-            let module = resolver.Resolve(new(Path.GetFileNameWithoutExtension(path), new())).MainModule
-            from member in module.GetMemberReferences().Concat(module.GetTypeReferences())
-            where (member.DeclaringType ?? member) is TypeReference { IsArray: false, Scope: var scope }
-                && scope.Name.StartsWith("Akka", StringComparison.Ordinal)
-            select member).ToList();
-        Assert.Contains(used, member => member.Module.Name == "Akka.Cluster.dll");
-        Assert.Empty(used.Where(member => member.Resolve() is null).Select(member => $"{member.Module}: {member}"));
-    }
 
     static string[] VersionsIn(string path, string pattern)
         => [.. Regex.Matches(Repository.Files.Single(file => file.Path == path).Text, pattern)

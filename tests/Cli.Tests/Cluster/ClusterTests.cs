@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using QuilActors.Actors.Proving;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
@@ -212,10 +214,19 @@ public sealed class ClusterTests
         // A TLS alert at most.
         Assert.InRange(heard.Length, 0, 7);
 
-        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (!File.ReadAllText(own.Layout.LogFile)
-            .Contains("its certificate does not belong", StringComparison.Ordinal))
-            await tick.WaitForNextTickAsync(machines.Limit.Token);
+        // The stranger ends its own handshakes before it shows its certificate. This client shows it.
+        using var foreign = ClusterCertificate.Read(certificate);
+        using var bold = new TcpClient();
+        await bold.ConnectAsync(IPAddress.Loopback, own.Layout.GatewayPort + 2);
+        await using var tls = new SslStream(bold.GetStream());
+        var options = foreign.ForClient();
+        options.EnabledSslProtocols = SslProtocols.None;
+        options.RemoteCertificateValidationCallback = (_, shown, _, _) => !foreign.IsOurs(shown);
+        await tls.AuthenticateAsClientAsync(options, machines.Limit.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        await Eventually.ReadAsync(() => File.ReadAllTextAsync(own.Layout.LogFile),
+            log => log.Contains("its certificate does not belong", StringComparison.Ordinal));
         Assert.Equal(["m1"], (await machines.AskAsync(own)).Select(static one => one.Name));
         Assert.Empty(await machines.AskAsync(stranger));
     }

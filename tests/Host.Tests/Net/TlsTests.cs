@@ -54,12 +54,13 @@ public sealed class TlsTests
     {
         await using var a = new TransportEnd(1, null, SecurityProtocol.Tls);
         await using var b = new TransportEnd(2, null, SecurityProtocol.Tls);
-        await using var c = new TransportEnd(3);
-        var error = await Assert.ThrowsAsync<IOException>(
-            () => a.DialAsync(b.Listen().WithPeer(c.Transport.Self)));
+        await using var c = new TransportEnd(3, null, SecurityProtocol.Tls);
+        var address = b.Listen();
+        var error = await Assert.ThrowsAsync<IOException>(() => a.DialAsync(address.WithPeer(c.Transport.Self)));
         Assert.Contains($"peer is {b.Transport.Self}, not {c.Transport.Self}", error.Message, StringComparison.Ordinal);
-        // The platform shows us the certificate when its own handshake is over, so the far end was up for a moment.
-        Assert.NotNull(await b.ClosedAsync(await b.AcceptAsync()));
+        // The dialler has ended the handshake, so the far end never had that connection.
+        await c.DialAsync(address);
+        Assert.Equal(c.Transport.Self, (await b.AcceptAsync()).Remote);
     }
 
     [Theory]

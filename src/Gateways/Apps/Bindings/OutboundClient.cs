@@ -12,7 +12,11 @@ sealed class OutboundClient(OutboundRules rules, IOutboundNetwork network) : IDi
 {
     public const string Failed = "FetchFailed";
 
-    readonly HttpMessageInvoker _client = NewClient(rules, network, DecompressionMethods.All);
+    /// <summary>Servers see this list, so it must not grow with the platform's.</summary>
+    const DecompressionMethods Codings
+        = DecompressionMethods.GZip | DecompressionMethods.Deflate | DecompressionMethods.Brotli;
+
+    readonly HttpMessageInvoker _client = NewClient(rules, network, Codings);
     readonly HttpMessageInvoker _plainClient = NewClient(rules, network, DecompressionMethods.None);
 
     /// <exception cref="Refusal">The request is invalid, is not allowed, or failed.</exception>
