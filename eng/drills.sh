@@ -11,7 +11,6 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-source eng/framework.sh
 last_release=fedc4802
 old_checkout=$PWD/artifacts/release-$last_release
 precompiled=$PWD/artifacts/drills-build
@@ -98,6 +97,7 @@ has_passed() { grep -qs '^passed' "$(result_of "$1")"; }
 forget() { rm -f "$(result_of "$1")"; }
 
 build_new() { # The copy is kept until the build changes, and a build during the drills does not affect it.
+  source eng/framework.sh
   local built=src/Cli/$build_output sum
   ./quil version
   sum=$(find "$built" -type f -exec cksum {} + | sort | cksum)
