@@ -25,8 +25,7 @@ static class AppPacker
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Failed, "NoFile", $"cannot pack {project.Folder}: {e.Message}",
-                $"check the permissions of its files, and the free space in {Path.GetTempPath()}");
+            throw CannotPack(project, e);
         }
         finally
         {
@@ -35,12 +34,36 @@ static class AppPacker
         }
     }
 
+    /// <summary>When each file of the app was last written.</summary>
+    public static Dictionary<string, DateTime> TimesOf(AppProject project)
+    {
+        try
+        {
+            return List(project).ToDictionary(static one => one.Path, static one => one.File.LastWriteTimeUtc);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw CannotPack(project, e);
+        }
+    }
+
+    static CliException CannotPack(AppProject project, Exception cause)
+        => new(ExitCode.Failed, "NoFile", $"cannot pack {project.Folder}: {cause.Message}",
+            $"check the permissions of its files, and the free space in {Path.GetTempPath()}");
+
+    static List<(string Path, FileInfo File)> List(AppProject project, Action<string>? onSkippedLink = null) =>
+    [
+        .. new ProjectFiles(project.Folder, project.Manifest, onSkippedLink)
+            .List(folder => MayNeedFolder(project.Manifest, folder))
+            .Where(one => NeedsFile(project.Manifest, one.Path)),
+    ];
+
     static List<(string Path, FileInfo File)> Select(AppProject project, Action<string> warn)
     {
         var manifest = project.Manifest;
-        var files = new ProjectFiles(project.Folder, manifest,
-                link => warn($"quil: skipped the link {link}, whose target is not part of the app"))
-            .List(folder => MayNeedFolder(manifest, folder)).Where(file => NeedsFile(manifest, file.Path)).ToList();
+        var files = List(project, link => warn($"quil: skipped the link {link}, whose target is not part of the app"));
+        if (manifest.Site?.Folder is not null)
+            new SiteFilter(project).Apply(files, warn);
         if (manifest.Main is { } main && !files.Exists(file => file.Path == main))
             throw Missing($"main = {main}, but {project.Folder} has no such file to upload");
         if (manifest.Site?.Folder is { } site && !files.Exists(file => ProjectFiles.IsWithin(file.Path, site)))

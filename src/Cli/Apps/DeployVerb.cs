@@ -185,7 +185,7 @@ static class DeployVerb
     {
         using var admin = context.Admin(parsed);
         if (!flags.SkipsBuild)
-            await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
+            project = await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
         var change = await ChangeClient.DeployAsync(admin, zip, cancel, flags.Outbound, project.Access);
         await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true,

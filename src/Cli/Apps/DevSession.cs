@@ -73,7 +73,7 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
             var project = AppProject.Load(app.Path).Accepting(app.Flags);
             (_watcher.Manifest, _watcher.Ignored) = (project.Manifest, null);
             if (project.Build is not null)
-                await BuildAsync(project, cancel);
+                project = await BuildAsync(project, cancel);
             await UploadAsync(project, cancel);
         }
         catch (CliException e) when (!cancel.IsCancellationRequested)
@@ -84,11 +84,11 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
         }
     }
 
-    async Task BuildAsync(AppProject project, CancellationToken cancel)
+    async Task<AppProject> BuildAsync(AppProject project, CancellationToken cancel)
     {
         try
         {
-            await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
+            return await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
         }
         finally
         {

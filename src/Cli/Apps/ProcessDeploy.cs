@@ -236,7 +236,9 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         {
             var root = Project.Flags.Image is null && plan.Compose is null
                 ? folder.Copy.Folder(Project.Recipe.PathOf(Project.Source)).Root : Project.Source.Root;
-            var site = await AppPacker.PackAsync(new(root, [], Project.Manifest, null), context.Complain, cancel);
+            var built = new AppProject(root, [], Project.Manifest, Build: null)
+            { Source = Project.Source, IsCommit = Project.Flags.IsCommit };
+            var site = await AppPacker.PackAsync(built, context.Complain, cancel);
             body.Add(new StreamContent(site), AppProcessRoutes.SitePart);
         }
         var progress = new ProgressLine(context, parsed);

@@ -15,8 +15,11 @@ sealed partial class PathPatterns(IEnumerable<string> lines)
     private static partial Regex Token();
 
     /// <summary>Does not look at the folders above the path.</summary>
-    public bool Omits(string path, bool isFolder)
-        => _rules.FindLast(rule => (isFolder || !rule.IsForFolders) && rule.Pattern.IsMatch(path)) is { Keeps: false };
+    public bool Omits(string path, bool isFolder) => Decide(path, isFolder) == true;
+
+    /// <returns>True if a pattern omits the path, false if one with <c>!</c> keeps it, and otherwise null.</returns>
+    public bool? Decide(string path, bool isFolder)
+        => !_rules.FindLast(rule => (isFolder || !rule.IsForFolders) && rule.Pattern.IsMatch(path))?.Keeps;
 
     /// <summary>Whether the path or a folder above it is omitted.</summary>
     public bool Covers(string path, bool isFolder) => Omits(path, isFolder)

@@ -1,5 +1,6 @@
 using QuilActors.Hocon;
 using QuilActors.Host.Apps;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -13,6 +14,19 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
 {
     /// <summary>See <see cref="AppRoutes.Access"/>; null if app.conf decides.</summary>
     public string? Access { get; init; }
+
+    /// <summary>The developer's folder, of which <see cref="Folder"/> may be a built copy.</summary>
+    public SourceFolder Source { get; init; } = new(Folder);
+
+    /// <inheritdoc cref="DeployFlags.IsCommit"/>
+    public bool IsCommit { get; init; }
+
+    /// <summary>When its files were last written, if a build has since run in <see cref="Source"/> itself.</summary>
+    public IReadOnlyDictionary<string, DateTime>? TimesBeforeBuild { get; init; }
+
+    /// <summary>Whether the build has created or rewritten a file.</summary>
+    public bool HasBuilt(string path, FileInfo file) => file.LastWriteTimeUtc > (TimesBeforeBuild is { } times
+        ? times.GetValueOrDefault(path) : TimeOfSource(path));
 
     public static string FullPath(string path)
         => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Directory.GetCurrentDirectory()));
@@ -56,6 +70,9 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
         return Repeating(flags);
     }
 
+    DateTime TimeOfSource(string path)
+        => Source.Has(path) && RealPath.Of(Source.PathOf(path)) is { } real ? File.GetLastWriteTimeUtc(real) : default;
+
     AppProject Repeating(DeployFlags flags)
     {
         const string AsProcess = "remove `main` from app.conf, and add a `process` section";
@@ -76,8 +93,8 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
             { IsPublic: false } when Manifest.Http.IsPublic => ("--private", "set `http.public = false` in app.conf"),
             _ => null,
         };
-        return conflict is not var (flag, hint) ? this : throw new CliException(ExitCode.Usage, "Usage",
-            $"{flags.Advice.Name(flag)} is for process apps, but the app.conf in {Folder} describes a Wasm app or a "
-            + "site", hint);
+        return conflict is not var (flag, hint) ? this with { IsCommit = flags.IsCommit }
+            : throw new CliException(ExitCode.Usage, "Usage", $"{flags.Advice.Name(flag)} is for process apps, "
+                + $"but the app.conf in {Folder} describes a Wasm app or a site", hint);
     }
 }

@@ -56,7 +56,10 @@ sealed class BuildFolder : IDisposable
             else if (entry.Length > 0)
                 File.Copy(entry.Info.FullName, copy);
             else
+            {
                 File.WriteAllBytes(copy, []);
+                File.SetLastWriteTimeUtc(copy, entry.Info.LastWriteTimeUtc);
+            }
         }
     }
 

@@ -13,13 +13,6 @@ static partial class SiteOutput
     static readonly string[] Usual = ["dist", "build", "out", ".output/public", "_site", "site", "public", "www"];
     static readonly string[] HiddenOutputs = [".output", ".vitepress", ".vuepress"];
 
-    /// <summary>What a project's own folder has beside its pages. Hidden files are never part of a site.</summary>
-    static readonly IgnoreRules NotPages = new(
-    [
-        "/Dockerfile*", "/Containerfile", "/compose.y*ml", "/docker-compose*", "/Procfile", "/package.json",
-        "/package-lock.json", "*.env", "*.key", "*.pem", "id_rsa", "id_ed25519",
-    ]);
-
     [GeneratedRegex("""<script[^>]*\ssrc="/(?<base>[\w.-]+)/(?<file>[\w./-]+)" *""")]
     private static partial Regex Script();
 
@@ -39,16 +32,6 @@ static partial class SiteOutput
         // Without a framework, a build may only compile the styles and scripts of the project's own page.
         return found is not null ? Path.GetDirectoryName(found)!.Replace('\\', '/') is [_, ..] folder ? folder : "."
             : kind.Fallback is null && built.Has(Index) ? "." : null;
-    }
-
-    /// <summary>Removes what must not be published from the copy of a project that is itself the site.</summary>
-    public static void RemovePrivate(SourceFolder copy, Action<string> say)
-    {
-        var files = copy.Walk(static one => one.Info.Name is NodeToolchain.Modules or ['.', ..])
-            .Where(static one => !one.IsFolder && NotPages.Omits(one.Path, isFolder: false)).ToList();
-        files.ForEach(static one => File.Delete(one.Info.FullName));
-        if (files is [_, ..])
-            say($"not served: {string.Join(", ", files.Take(8).Select(static one => one.Path))}");
     }
 
     /// <summary>The path below which the page expects its scripts, as on GitHub Pages; null for the root.</summary>

@@ -21,8 +21,6 @@ sealed class SiteProject(ProcessProject project, Action<string> say)
                 $"for a server, add a start script, or a {Procfile.FileName} with a line such as `{Procfile.Example}`; "
                     + $"for a site, set `name`, `build` and `site.folder` in {AppConf.FileName}");
         var site = built.Folder(folder);
-        if (folder == ".")
-            SiteOutput.RemovePrivate(site, say);
         // A site with a page for missing files has a file for each of its other pages.
         var fallback = kind.Fallback is { } page && site.Has(page)
             && (page != SiteOutput.Index || !site.Has(SitePaths.NotFoundPage)) ? page : null;
@@ -40,7 +38,7 @@ sealed class SiteProject(ProcessProject project, Action<string> say)
             ("site.folder", project.Manifest.Site is null ? folder : null), ("site.fallback", fallback));
         try
         {
-            return new AppProject(built.Root, conf, AppConf.Parse(conf), Build: null)
+            return new AppProject(built.Root, conf, AppConf.Parse(conf), Build: null) { Source = project.Source }
                 .Accepting(project.Flags with { Method = BuildMethod.Auto, Context = null, Pulls = false });
         }
         catch (Refusal invalid)

@@ -3,14 +3,20 @@ using QuilActors.Sandbox;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Which of a project's files are not uploaded.</summary>
-sealed class IgnoreRules(IEnumerable<string> lines)
+/// <param name="file">Has the lines.</param>
+sealed class IgnoreRules(IEnumerable<string> lines, string file = IgnoreRules.FileName)
 {
     public const string FileName = ".quilignore";
 
     /// <summary>What stays on the developer's machine, unless a later pattern says otherwise.</summary>
     public static readonly string[] Private = [".git", ".env*", ".quil/"];
 
-    readonly PathPatterns _patterns = Parse(lines);
+    readonly PathPatterns _patterns = Parse(lines, file);
+
+    public static IgnoreRules In(SourceFolder folder, string file) => new(folder.Read(file).Split('\r', '\n'), file);
+
+    /// <inheritdoc cref="PathPatterns.Decide"/>
+    public bool? Decide(string path, bool isFolder) => _patterns.Decide(path, isFolder);
 
     /// <inheritdoc cref="PathPatterns.Omits"/>
     public bool Omits(string path, bool isFolder) => _patterns.Omits(path, isFolder);
@@ -18,7 +24,7 @@ sealed class IgnoreRules(IEnumerable<string> lines)
     /// <inheritdoc cref="PathPatterns.Covers"/>
     public bool Covers(string path, bool isFolder) => _patterns.Covers(path, isFolder);
 
-    static PathPatterns Parse(IEnumerable<string> lines)
+    static PathPatterns Parse(IEnumerable<string> lines, string file)
     {
         try
         {
@@ -27,7 +33,7 @@ sealed class IgnoreRules(IEnumerable<string> lines)
         catch (FormatException invalid)
         {
             throw new CliException(ExitCode.Usage, "Settings",
-                $"'{invalid.Message}' in {FileName} is not a valid pattern", @"write a literal bracket as \[");
+                $"'{invalid.Message}' in {file} is not a valid pattern", @"write a literal bracket as \[");
         }
     }
 }

@@ -62,7 +62,9 @@ public sealed class AppHttpRulesTests
             (string.Join(' ', SitePaths.Candidates(path).Select(one => one.File)), SitePaths.CleanUrl(path)?.File));
 
     [Theory]
-    [InlineData(true, "assets/cart-3f9a1c7e.js index-Bx_KqWmZ.css chunk-ABCD2345.js a/DxKqwmza.js logo.3f9a1c7e.png")]
+    [InlineData(true, "assets/cart-3f9a1c7e.js index-Bx_KqWmZ.css chunk-ABCD2345.js a/DxKqwmza.js")]
+    [InlineData(true, "static/media/logo.3f9a1c7e.png _next/data/3f9a1c7e/index.json")]
+    [InlineData(false, "shop-prod-3f9a1c7e5b2d.json scans/passport-3f9a1c7e.jpg")]
     [InlineData(false, "config.js serviceworker.js a-3f9a1c7e.html a-3f9a1c7e.pdf IMG_20240101.jpg my-Passport.png")]
     public void Only_assets_with_a_hash_outlive_their_version(bool expected, string files)
         => Assert.All(files.Split(' '), file => Assert.Equal(expected, SitePaths.IsFingerprinted(file)));

@@ -43,7 +43,8 @@ static partial class SitePaths
         {
             ".js" or ".mjs" or ".css" or ".wasm" or ".woff" or ".woff2" or ".ttf" or ".otf"
                 => Hash().IsMatch(file) || AnyId().IsMatch(file),
-            ".json" or ".svg" or ".png" or ".jpg" or ".jpeg" or ".gif" or ".webp" or ".avif" => Hash().IsMatch(file),
+            ".json" or ".svg" or ".png" or ".jpg" or ".jpeg" or ".gif" or ".webp" or ".avif"
+                => Hash().IsMatch(file) && BundlerFolder().IsMatch(file),
             _ => false,
         };
 
@@ -51,6 +52,10 @@ static partial class SitePaths
     public static string? FileOf(string path)
         => path is ['/', .. var file] && !path.Contains("//", StringComparison.Ordinal)
             && !file.Split('/').Any(segment => segment is "." or "..") ? file : null;
+
+    /// <summary>Elsewhere, such a name may be that of a key file or of a user's picture.</summary>
+    [GeneratedRegex("(^|/)(assets|static|_app|_astro|_next|_nuxt)/")]
+    private static partial Regex BundlerFolder();
 
     /// <summary>Hexadecimal as from webpack, or eight characters as from Rollup and esbuild.</summary>
     [GeneratedRegex(@"(^|[-._/])(?=\d*[a-f])[\da-f]{8,}[-._/]|[-.](?=[\w-]{1,7}[A-Z])[\w-]{8}\.")]
