@@ -78,7 +78,7 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
             return;
         try
         {
-            var change = new SourceChange { Variables = SourceVerbs.ReadVariables(context, files)! };
+            var change = new SourceChange { Variables = SourceVerbs.ReadVariables(context, files, _isCompose)! };
             await admin.CallAsync(AppBuildRoutes.ChangeSource.With(AppRoutes.App, name), change, cancel);
         }
         catch (CliException e) when (e.Code == AdminErrors.Denied && compose.EnvFiles is [])

@@ -5,6 +5,8 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The commands for the settings of an app's builds, repository and previews.</summary>
 static class SourceVerbs
 {
+    const int EnvFileCharsMax = 1 << 20;
+
     const int SecretCharsMax = 16 << 10;
 
     public static Command Source(CliContext context)
@@ -99,20 +101,30 @@ static class SourceVerbs
             }, app, state, data, shared, outbound, files);
     }
 
-    public static Dictionary<string, string> ReadVariables(CliContext context, IEnumerable<string> files)
+    /// <param name="isForCompose">Whether Docker Compose would read these files, so that its rules apply.</param>
+    public static Dictionary<string, string> ReadVariables(
+        CliContext context, IEnumerable<string> files, bool isForCompose = false)
     {
         var (values, report) = (new Dictionary<string, string>(), new Diagnostics());
         var fromShell = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var file in files)
         {
-            var text = File.ReadAllText(NamedFile.Require(file, "name a file with lines such as NAME=value"));
-            new EnvFile(new(report), report)
+            var text = NamedFile.ReadText(NamedFile.Require(file, "name a file with lines such as NAME=value"),
+                EnvFileCharsMax) ?? throw new CliException(ExitCode.Usage, "TooLarge",
+                    $"{file} has more than {Units.Bytes(EnvFileCharsMax)}", "keep large data in a bucket");
+            new EnvFile(new(report), report) { IsExact = !isForCompose }
                 .Read(text.ReplaceLineEndings("\n"), new(file, "."), FromShell, values);
         }
         foreach (var (name, _) in values.Where(static one => Field.IsGarbled(one.Value)))
             report.Refuse(new(string.Join(", ", files), "."), $"the value of {name} is not UTF-8; save it as UTF-8");
-        report.ThrowIfRefused();
         // The text after the $ may be a part of a password, so it is not repeated.
+        if (!isForCompose && report.UnsetLines.ToList() is [var unset, ..])
+        {
+            throw new CliException(ExitCode.Usage, "Settings",
+                $"{unset}: the value refers to a variable that is not set",
+                "set that variable, or put the whole value in single quotes");
+        }
+        report.ThrowIfRefused();
         foreach (var line in report.UnsetLines)
             context.Complain($"warning: {line}: an unset $NAME is left out; single quotes keep a literal $");
         if (fromShell.Count > 0)

@@ -105,7 +105,7 @@ public sealed class PushTests(RunningNetwork network)
     public async Task Variables_precede_the_first_push_and_no_step_finds_a_secret()
     {
         await using var app = new TestApp(network, "listed").WriteServer(Server, "build = sh build.sh");
-        app.Write("vars", "GREETING='a$b'\nCUT=pa$word\n").Write("build.sh", """
+        app.Write("vars", "GREETING='a$b'\nCUT=password\n").Write("build.sh", """
             set -ex
             test "$GREETING" = 'a$b' -a "$QUIL_BRANCH" = main
             if grep -rqs 'withheld-valu[e]' /proc/[0-9]*/environ /run/quil .; then exit 1; fi
@@ -113,7 +113,6 @@ public sealed class PushTests(RunningNetwork network)
             """);
         var token = await TokenAsync("push-listed", "all");
         var stored = await network.RunAsync("", "app", "source", app.Name, "--env-file", $"{app.Folder}/vars");
-        Assert.Contains("vars:2: an unset $NAME is left out", stored.Error);
         Assert.Contains("both builds and the app get GREETING, CUT", stored.Output + stored.Error);
         await app.SetSecretAsync("KEY", "withheld-value");
 

@@ -5,6 +5,10 @@ namespace QuilActors.Cli.Apps;
 /// <summary>Reads .env and the files of <c>env_file</c>. No message repeats a line, which may hold a secret.</summary>
 sealed partial class EnvFile(Interpolator interpolator, Diagnostics report)
 {
+    /// <summary>Whether it refuses the lines from which Compose would drop characters, or to which it would add some
+    /// that the user may not have meant.</summary>
+    public bool IsExact { get; init; }
+
     /// <summary>Adds a file's variables to <paramref name="values"/>.</summary>
     /// <param name="outer">In a reference, these take precedence over the file's own.</param>
     /// <param name="isRaw">Whether quotes, comments and references in values are plain text.</param>
@@ -17,6 +21,8 @@ sealed partial class EnvFile(Interpolator interpolator, Diagnostics report)
             var name = entry.Groups["name"].Value;
             if (entry.Groups["invalid"].Success)
                 report.Refuse(at, "this line is not NAME=value, or its quote is not closed");
+            else if (IsExact && Inexactness(entry, text) is { } cause)
+                report.Refuse(at, $"{cause}; put the whole value in single quotes");
             else if (name != "" && (ValueOf(entry, Expand) ?? outer(name)) is { } value)
                 values[name] = value;
             at = at with { Line = at.Line + entry.ValueSpan.Count('\n') };
@@ -40,6 +46,23 @@ sealed partial class EnvFile(Interpolator interpolator, Diagnostics report)
 
     [GeneratedRegex("""\\([abfnrtv$"\\]|0[0-3][0-7]{2})""")]
     private static partial Regex Escape();
+
+    /// <summary>Only a reference in braces is clearly meant as one. A backslash escapes only in double quotes.
+    /// </summary>
+    [GeneratedRegex(@"\$[$A-Za-z_]")]
+    private static partial Regex BareDollar();
+
+    [GeneratedRegex(@"\G(?>[^\S\n]*)[^#\n]")]
+    private static partial Regex FurtherText();
+
+    static string? Inexactness(Match entry, string text)
+    {
+        var (plain, quoted) = (entry.Groups["plain"], entry.Groups["double"]);
+        var isQuoted = quoted.Success || entry.Groups["single"].Success;
+        return isQuoted && FurtherText().IsMatch(text, entry.Index + entry.Length) ? "text follows the closing quote"
+            : BareDollar().IsMatch(plain.Success ? plain.Value.Split(" #")[0] : Escape().Replace(quoted.Value, " "))
+                ? "a $ would change the value, and a reference is written ${NAME}" : null;
+    }
 
     /// <returns>Null for a name without a value.</returns>
     static string? ValueOf(Match entry, Func<string, string> expand)
