@@ -16,14 +16,10 @@ static class CommandLine
 
     static readonly ParserConfiguration Literal = new() { ResponseFileTokenReplacer = null };
 
-    /// <summary>The arguments that a script may fill with what other people have written.</summary>
-    static readonly string[] FreeTexts =
-        ["arguments", "command", "event", "key", "message", "payload", "sparql", "sql", "text", "value"];
-
     public static ParseResult Parse(Command root, IReadOnlyList<string> words) => root.Parse(words, Literal);
 
-    /// <summary>Replaces <c>@FILE</c> with the words in that file, except where it may be a user's text: as an option's
-    /// value, as one of <see cref="FreeTexts"/>, or as any argument of <c>quil private</c>.</summary>
+    /// <summary>Replaces <c>@FILE</c> with the words in that file, except where it could be an argument or an option's
+    /// value, which means itself.</summary>
     /// <exception cref="CliException">Such a file cannot be read.</exception>
     public static List<string> WithResponseFiles(Command root, IEnumerable<string> arguments)
     {
@@ -42,18 +38,7 @@ static class CommandLine
         return words;
 
         bool NamesFile(int at)
-        {
-            var (before, after) = (Parse(root, words[..at]), Parse(root, words[..(at + 1)]));
-            return after.UnmatchedTokens.Count > before.UnmatchedTokens.Count
-                || (File.Exists(words[at][1..]) && NamesOrPaths(after) > NamesOrPaths(before));
-        }
-
-        static int NamesOrPaths(ParseResult parsed)
-            => parsed.RootCommandResult.Children.OfType<CommandResult>()
-                .Any(static one => one.Command.Name == "private")
-                ? 0
-                : parsed.CommandResult.Children.OfType<ArgumentResult>()
-                    .Where(static one => !FreeTexts.Contains(one.Argument.Name)).Sum(static one => one.Tokens.Count);
+            => Parse(root, words[..(at + 1)]).UnmatchedTokens.Count > Parse(root, words[..at]).UnmatchedTokens.Count;
     }
 
     /// <summary>Says so if the parser has taken a part of an argument for an option, as in <c>use -q please</c> or

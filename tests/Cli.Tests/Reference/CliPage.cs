@@ -31,7 +31,7 @@ static class CliPage
         page.Add("""
             In a checkout, run `./quil`; once it is installed, `quil`. Every command has `--help`. Data goes to standard
             output; messages and errors go to standard error.
-            `@FILE` stands for the arguments in that file, except in a message, a key, a value or a query.
+            `@FILE` stands for the arguments in that file, except where it could itself be an argument or an option's value.
             After `--`, nothing is an option.
             """);
         var commands = root.Subcommands.OrderBy(command => command.Name, StringComparer.Ordinal).ToArray();
