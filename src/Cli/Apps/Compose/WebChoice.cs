@@ -53,12 +53,11 @@ static class WebChoice
         if (found is [var only])
         {
             // Beside a site that a proxy serves, a port on loopback is often a tool for administrators.
-            if (named.Count > 1 && Candidates(named, static port => port.IsLocal) is [_, ..])
-            {
-                field.Warn($"the URL leads to {only}, which Docker publishes only on loopback; "
-                    + $"confirm it with {field.Advice.Flag("--web", $"{only}")}");
-            }
-            return only;
+            if (named.Count == 1 || Candidates(named, static port => port.IsLocal) is [])
+                return only;
+            field.Refuse($"the URL would lead to {only}, which Docker publishes only on loopback; "
+                + $"confirm it with {field.Advice.Flag("--web", $"{only}")}, or name another port with that flag");
+            return null;
         }
         var example = found.Concat(Candidates(named, static _ => true)).FirstOrDefault()?.ToString() ?? "SERVICE:PORT";
         var cause = found is [] ? "no published port is likely to serve a site"

@@ -86,11 +86,13 @@ public sealed class ComposeKeyTests : ComposeTest
     [Theory]
     [InlineData("'127.0.0.1:81:80'")]
     [InlineData("{ host_ip: '::1', target: 80 }")]
-    public void A_site_on_loopback_gets_a_warning(string port)
+    public void A_port_on_loopback_becomes_the_site_only_if_the_user_names_it(string port)
     {
         Flags = new();
-        var plan = Plan(App() + $"  adminer: {{ image: a, ports: [{port}] }}");
-        Assert.Contains("only on loopback", Assert.Single(plan.Warnings()));
+        Assert.Matches(
+            "only on loopback.*--web adminer:80", Refused(App() + $"  adminer: {{ image: a, ports: [{port}] }}"));
+        Flags = new() { Web = "adminer:80" };
+        Assert.Equal(new("adminer", 80), Plan().Project.Manifest.Process!.Stack!.Web);
     }
 
     [Fact]
