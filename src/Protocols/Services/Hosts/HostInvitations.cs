@@ -81,14 +81,19 @@ sealed class HostInvitations(TableTransaction tx)
         return Store(invitation with { Terms = invitation.Terms with { IsRevoked = true } });
     }
 
-    public void RevokeAll()
-    {
-        foreach (var open in All().Where(static one => !one.IsUsedUp && !one.Terms.IsRevoked))
-            Store(open with { Terms = open.Terms with { IsRevoked = true } });
-    }
+    public void RevokeAll() => RevokeOpen(All());
+
+    /// <summary>The machine of a removed host may have kept its token.</summary>
+    public void RevokeThoseOf(HostRow host) => RevokeOpen(All().Where(one => one.Hosts.Contains(host.Name)));
 
     static Refusal NotValid(string cause)
         => new(Refusal.Denied, $"the token {cause}; get a new one with `quil host invite`");
+
+    void RevokeOpen(IEnumerable<HostInvitationRow> invitations)
+    {
+        foreach (var open in invitations.Where(static one => !one.IsUsedUp && !one.Terms.IsRevoked))
+            Store(open with { Terms = open.Terms with { IsRevoked = true } });
+    }
 
     void RequireRoomForHost()
     {

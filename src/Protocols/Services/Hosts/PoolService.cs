@@ -78,6 +78,7 @@ sealed class PoolService(TableTransaction tx, Input input)
     {
         if (HostRows.Find(tx, key) is { } current)
         {
+            _invitations.RevokeThoseOf(current);
             HostRows.Remove(tx, current);
             HostPresence.OnRemoved(tx, key);
         }

@@ -58,6 +58,20 @@ public sealed class HostInvitationTests
     }
 
     [Fact]
+    public void A_removal_ends_the_invitation_that_the_machine_has_used_and_no_other()
+    {
+        var (used, other, removed, staying) = (Invite(count: 20), Invite(), NewKey(), NewKey());
+        Claim(used, removed);
+        Claim(used, staying);
+
+        Ask(PoolCalls.Remove(removed));
+
+        Refused(Refusal.Denied, () => Claim(used, NewKey()));
+        Assert.Equal(("h2", "web"), Claim(used, staying));
+        Assert.Equal(("h3", "web"), Claim(other, NewKey()));
+    }
+
+    [Fact]
     public void A_host_cannot_change_its_pool_with_another_token()
     {
         var key = NewKey();
