@@ -107,7 +107,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [InlineData("site", "index.html")]
     [InlineData("./a", "Procfile|web: ./a", "Gemfile")]
     [InlineData("python3 app.py in python:3.11", "app.py", "pyproject.toml|[project]\nrequires-python = \"~=3.11.2\"")]
-    [InlineData("./a in golang:1.23", "go.mod|module a\ngo 1.23.4", "main.go|package main\nfunc main() {}")]
+    [InlineData("./a in golang:1", "go.mod|module a\ngo 1.23.4", "main.go|package main\nfunc main() {}")]
     [InlineData("bundle exec rackup -p $PORT in ruby:3.2.2", "config.ru", "Gemfile|ruby '3.2.2'")]
     [InlineData("php -S 127.0.0.1:$PORT -t . in php:8.4-cli", "index.php",
         """composer.json|{"require":{"php":"^8.1"}}""")]

@@ -17,7 +17,8 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
     public override VersionDemand? Demand
         => VersionDemand.Of("go.mod", $">={Release().Match(source.Read("go.mod")).Groups[1]}");
 
-    public override string Tag => VersionDemand.NumberIn($"{Demand?.Range}") is [1, var minor, ..] ? $"1.{minor}" : "1";
+    /// <summary>The version in go.mod is a minimum, and only the latest releases get security fixes.</summary>
+    public override string Tag => "1";
 
     public override string Image => $"golang:{Tag}";
 
@@ -58,7 +59,11 @@ sealed partial class GoToolchain(SourceFolder source) : Toolchain
         BuildCommand(FindPackages()),
         .. FindPackages().Select(NameOf).Where(name => !Directory.Exists(source.PathOf(name)))
             .Select(ShellWord.Quote).Select(static name => $"ln -sf bin/{name} {name}"),
-    ]);
+    ])
+    {
+        // The member's copy of the image may be older than the project.
+        Variables = { ["GOTOOLCHAIN"] = "auto" },
+    };
 
     static string BuildCommand(List<string> packages)
         => $"go build -trimpath -o bin/ {string.Join(' ', packages.Select(ShellWord.Quote).DefaultIfEmpty("./..."))}";
