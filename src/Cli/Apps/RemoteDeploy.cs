@@ -78,7 +78,8 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
             return;
         try
         {
-            var change = new SourceChange { Variables = SourceVerbs.ReadVariables(context, files, _isCompose)! };
+            var variables = await SourceVerbs.ReadVariablesAsync(context, files, cancel, _isCompose);
+            var change = new SourceChange { Variables = variables! };
             await admin.CallAsync(AppBuildRoutes.ChangeSource.With(AppRoutes.App, name), change, cancel);
         }
         catch (CliException e) when (e.Code == AdminErrors.Denied && compose.EnvFiles is [])

@@ -5,7 +5,7 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The commands for the settings of an app's builds, repository and previews.</summary>
 static class SourceVerbs
 {
-    const int EnvFileCharsMax = 1 << 20;
+    const int EnvFileBytesMax = 1 << 20;
 
     const int SecretCharsMax = 16 << 10;
 
@@ -22,7 +22,8 @@ static class SourceVerbs
         return Verb.Ask(context, "source", "Show or change how members build an app",
             async (parsed, admin, _, cancel) =>
             {
-                Dictionary<string, string?> variables = ReadVariables(context, parsed.GetValue(files)!)!, logins = [];
+                var read = await ReadVariablesAsync(context, parsed.GetValue(files)!, cancel);
+                Dictionary<string, string?> variables = read!, logins = [];
                 Array.ForEach(parsed.GetValue(unset)!, name => variables[name] = null);
                 if (variables.FirstOrDefault(one => one.Value is not null && !ManifestRules.IsIdentifier(one.Key)).Key
                     is { } odd)
@@ -89,7 +90,7 @@ static class SourceVerbs
                     DataFrom = parsed.GetValue(data),
                     Shared = parsed.GetValue(shared)!,
                     Outbound = parsed.GetValue(outbound)!,
-                    Variables = ReadVariables(context, parsed.GetValue(files)!),
+                    Variables = await ReadVariablesAsync(context, parsed.GetValue(files)!, cancel),
                 };
                 var change = new SourceChange { Previews = settings, EndsPreviews = settings is null };
                 await ApplyAsync(context, parsed, admin, app, change, cancel);
@@ -102,16 +103,17 @@ static class SourceVerbs
     }
 
     /// <param name="isForCompose">Whether Docker Compose would read these files, so that its rules apply.</param>
-    public static Dictionary<string, string> ReadVariables(
-        CliContext context, IEnumerable<string> files, bool isForCompose = false)
+    public static async Task<Dictionary<string, string>> ReadVariablesAsync(
+        CliContext context, IEnumerable<string> files, CancellationToken cancel, bool isForCompose = false)
     {
         var (values, report) = (new Dictionary<string, string>(), new Diagnostics());
         var fromShell = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var file in files)
         {
-            var text = NamedFile.ReadText(NamedFile.Require(file, "name a file with lines such as NAME=value"),
-                EnvFileCharsMax) ?? throw new CliException(ExitCode.Usage, "TooLarge",
-                    $"{file} has more than {Units.Bytes(EnvFileCharsMax)}", "keep large data in a bucket");
+            var path = NamedFile.Require(file, "name a file with lines such as NAME=value");
+            using var reader = new StreamReader(
+                new MemoryStream(await NamedFile.ReadAsync(path, EnvFileBytesMax, cancel)));
+            var text = await reader.ReadToEndAsync(cancel);
             new EnvFile(new(report), report) { IsExact = !isForCompose }
                 .Read(text.ReplaceLineEndings("\n"), new(file, "."), FromShell, values);
         }

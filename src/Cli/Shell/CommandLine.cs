@@ -62,8 +62,11 @@ static class CommandLine
     {
         try
         {
-            return NamedFile.ReadText(path, FileCharsMax) is not { } text ? throw Unreadable(path, "it is too large")
-                : [.. text.Split(['\r', '\n'], StringSplitOptions.TrimEntries)
+            using var reader = new StreamReader(path);
+            var text = new char[FileCharsMax + 1];
+            var length = reader.ReadBlock(text);
+            return length > FileCharsMax ? throw Unreadable(path, "it is too large")
+                : [.. new string(text, 0, length).Split(['\r', '\n'], StringSplitOptions.TrimEntries)
                     .Where(static line => line is [not '#', ..]).SelectMany(CommandLineParser.SplitCommandLine)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)

@@ -69,12 +69,4 @@ static class NamedFile
             throw new CliException(ExitCode.Usage, "NoFile", $"{file} cannot be read: {e.Message}", "check the path");
         }
     }
-
-    /// <returns>Null if it is longer. It may be a pipe, which has no size.</returns>
-    public static string? ReadText(string path, int charsMax)
-    {
-        using var reader = new StreamReader(path);
-        var text = new char[charsMax + 1];
-        return reader.ReadBlock(text) is var length && length <= charsMax ? new(text, 0, length) : null;
-    }
 }

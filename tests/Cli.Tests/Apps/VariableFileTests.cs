@@ -10,7 +10,8 @@ public sealed class VariableFileTests : ProjectFolderTest
     [InlineData("A=\"k7\\$Qm2xVb9\"  \r\nB=1", "k7$Qm2xVb9")]
     [InlineData("A=5$ or $6 # in $HOME", "5$ or $6")]
     [InlineData("B=db\nA=pg://${B}${HOME}${C:-/shop}", "pg://db/home/shop")]
-    public void A_value_arrives_as_it_was_meant(string text, string value) => Assert.Equal(value, Read(text)["A"]);
+    public async Task A_value_arrives_as_it_was_meant(string text, string value)
+        => Assert.Equal(value, (await ReadAsync(text))["A"]);
 
     [Theory]
     [InlineData("k7$Qm2xVb9")]
@@ -21,32 +22,33 @@ public sealed class VariableFileTests : ProjectFolderTest
     [InlineData("k7${Qm2xVb9}")]
     [InlineData("\"one\"Qm2xVb9")]
     [InlineData("'one' Qm2xVb9")]
-    public void A_line_that_would_lose_or_gain_characters_is_refused_without_showing_them(string value)
+    public async Task A_line_that_would_lose_or_gain_characters_is_refused_without_showing_them(string value)
     {
-        var refusal = Assert.Throws<CliException>(() => Read($"B=1\nA={value}\n"));
+        var refusal = await Assert.ThrowsAsync<CliException>(() => ReadAsync($"B=1\nA={value}\n"));
         Assert.Matches("vars:2: .*single quotes", $"{refusal.Message} {refusal.Hint}");
         Assert.DoesNotContain("Qm2", refusal.Message);
     }
 
     [Fact]
-    public void The_file_of_a_Compose_project_keeps_the_rules_of_Compose()
-        => Assert.Equal("pa$word/home", Read("A=pa$$word$HOME", isForCompose: true)["A"]);
+    public async Task The_file_of_a_Compose_project_keeps_the_rules_of_Compose()
+        => Assert.Equal("pa$word/home", (await ReadAsync("A=pa$$word$HOME", isForCompose: true))["A"]);
 
     [Fact]
-    public void A_file_far_beyond_the_limit_is_not_read_to_its_end()
+    public async Task A_file_far_beyond_the_limit_is_not_read_to_its_end()
     {
-        using (var sparse = File.Create($"{Folder}/large"))
+        await using (var sparse = File.Create($"{Folder}/large"))
             sparse.SetLength(1L << 33);
-        Assert.Equal("TooLarge", Assert.Throws<CliException>(() => ReadFile("large", isForCompose: false)).Code);
+        var refusal = await Assert.ThrowsAsync<CliException>(() => ReadFileAsync("large", isForCompose: false));
+        Assert.Equal("TooLarge", refusal.Code);
     }
 
-    Dictionary<string, string> Read(string text, bool isForCompose = false)
+    Task<Dictionary<string, string>> ReadAsync(string text, bool isForCompose = false)
     {
         Write($"vars|{text}");
-        return ReadFile("vars", isForCompose);
+        return ReadFileAsync("vars", isForCompose);
     }
 
-    Dictionary<string, string> ReadFile(string name, bool isForCompose) => SourceVerbs.ReadVariables(
+    Task<Dictionary<string, string>> ReadFileAsync(string name, bool isForCompose) => SourceVerbs.ReadVariablesAsync(
         new(TextWriter.Null, TextWriter.Null, variable => variable == "HOME" ? "/home" : null),
-        [$"{Folder}/{name}"], isForCompose);
+        [$"{Folder}/{name}"], default, isForCompose);
 }

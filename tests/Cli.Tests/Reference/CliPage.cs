@@ -31,7 +31,7 @@ static class CliPage
         page.Add("""
             In a checkout, run `./quil`; once it is installed, `quil`. Every command has `--help`. Data goes to standard
             output; messages and errors go to standard error.
-            `@FILE` stands for the arguments in that file, except where it could itself be an argument or an option's value.
+            `@FILE` stands for the arguments in that file, except where it could be an argument or a value.
             After `--`, nothing is an option.
             """);
         var commands = root.Subcommands.OrderBy(command => command.Name, StringComparer.Ordinal).ToArray();
