@@ -19,7 +19,9 @@ s3() { # node, path, options...
 }
 writes_through() { grep -c "^$1-" "$work/acknowledged" || true; }
 has_more_than() { [ "$(writes_through "$1")" -gt "$2" ]; }
-level_of() { http --unix-socket "$home/n$1/quil.sock" http://localhost/api/v1/upgrade | grep -o '"level":[0-9]*'; }
+level_of() { # node, and "highest" for what its program supports
+  http --unix-socket "$home/n$1/quil.sock" http://localhost/api/v1/upgrade | grep -o "\"${2:-level}\":[0-9]*" | cut -d: -f2
+}
 has_level() { [ "$(level_of "$1")" = "$2" ]; }
 
 checksums() { # Opening the journal raises a counter in its 100-byte header.
@@ -63,6 +65,7 @@ compare() {
 }
 
 is_refused_for() {
+  [ -n "$level_rises" ] || return 0
   local status=0
   q upgrade finish >"$work/refusal" 2>&1 || status=$?
   { [ $status = 5 ] && grep -q "$1" "$work/refusal"; } || fail "finish ended with $status: $(cat "$work/refusal")"
@@ -96,7 +99,10 @@ write >>"$work/acknowledged" &
 writer=$!
 serves 1
 
+old_highest=$(level_of 1 highest)
 replace 1 "$new"
+level_rises=yes
+[ "$(level_of 1 highest)" != "$old_highest" ] || level_rises=''
 replace 2 "$new"
 is_refused_for n3
 replace 3 "$new"
@@ -114,7 +120,7 @@ else
 fi
 level=$(level_of 1)
 for node in 2 3 4; do wait_for "n$node to reach $level" has_level $node "$level"; done
-old_program_refuses 3
+[ -z "$level_rises" ] || old_program_refuses 3
 serves 3
 
 touch "$work/enough"
