@@ -20,6 +20,7 @@ public sealed class DotnetBuildTests : ProjectFolderTest
     {
         var major = Environment.Version.Major - releasesAgo;
         Write("Program.cs|System.Console.Write(System.Environment.Version.Major);",
+            """.config/dotnet-tools.json|{"version": 1, "isRoot": true, "tools": {}}""",
             $$$"""global.json|{ /* As `dotnet new` pins it. */ "sdk": {"version": "{{{major}}}.0.100"}}""",
             $"""
             Shop.csproj|<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType>
@@ -32,6 +33,7 @@ public sealed class DotnetBuildTests : ProjectFolderTest
 
         var built = await new ProcessBuilder(project, folder, log.Add) { Target = target }.BuildAsync(false, default);
 
+        Assert.Contains("$ dotnet tool restore", log);
         Assert.Null(RuntimeMatch.Problem(built.Process, Node));
         Assert.Equal(releasesAgo > 0 ? Node.Platform : null, built.Process.Platform);
         Assert.Equal($"{major}",

@@ -74,6 +74,20 @@ public sealed class ProcessRolloutTests : ProcessTest
     }
 
     [Fact]
+    public void After_an_upgrade_of_the_runtime_the_health_names_the_app_and_the_remedy()
+    {
+        InstalledRuntime[] old = [new(InstalledRuntime.Node, "22.1.0", [])];
+        Processes.SupportOf = _ => new(null, "linux-x64", old);
+        RollOut(Deploy(Web with { Runtimes = old, Platform = "linux-x64" }));
+
+        Processes.SupportOf = _ => new(null, "linux-x64", [new(InstalledRuntime.Node, "26.1.0", [])]);
+        Find("serve").Exit(1);
+        World.Run(TimeSpan.FromSeconds(20));
+
+        Assert.Matches("app shop has no member.*needs node 22.1.0.*build the app again", IssuesAt(0));
+    }
+
+    [Fact]
     public void Members_without_the_runtime_or_the_memory_decline()
     {
         InstalledRuntime[] node = [new(InstalledRuntime.Node, "22.1.0", [])];

@@ -32,7 +32,9 @@ sealed class LocalApps(ActorSystem system, InstancePorts ports, IMachines member
         where instance.Member is null ? instance.Generation.Pool is null && !plan.Members().Any()
             : (instance.Member == members.Self || instance.Generation.Pool is not null)
                 && InstanceBackoff.IsCrashLoop(instance.Status)
-        let problem = instance.Member is null ? "has no member" : "keeps failing"
+        let decline = plan.Declines.Find(one => one.Generation == instance.Generation.Id)
+        let problem = instance.Member is not null ? "keeps failing"
+            : decline is null ? "has no member" : $"has no member ({decline.Node}: {decline.Reason})"
         select (app.Name, $"{instance.Name} of the app {app.Name} {problem}");
 
     public IEnumerable<(string App, string Problem)> FailedServices =>

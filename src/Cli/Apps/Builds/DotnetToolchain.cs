@@ -12,7 +12,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
 {
     const string RuntimeConfig = ".runtimeconfig.json", Published = "../published", HerokuOutput = "bin/publish";
 
-    const string SdkChoice = "global.json";
+    const string SdkChoice = "global.json", ToolManifest = "dotnet-tools.json", RestoreTools = "dotnet tool restore";
 
     readonly List<string> _projects = [.. source.Find("*.?sproj", depth: source.Find("*.sln*").Count > 0 ? 3 : 0)
         .Where(static file => Path.GetExtension(file) is ".csproj" or ".fsproj")];
@@ -37,6 +37,8 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
     public override string Tag => Framework ?? $"{Environment.Version.Major}.0";
 
     public override string Image => $"mcr.microsoft.com/dotnet/sdk:{Tag}";
+
+    bool HasTools => source.Has(ToolManifest) || source.Has($".config/{ToolManifest}");
 
     string? Framework => Project is not null && TargetFramework().Match(
         source.Read(Project) + source.Read("Directory.Build.props")) is { Success: true } match
@@ -71,6 +73,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
     {
         var (output, name) = (ShellWord.Quote(Output.Replace('\\', '/')), ShellWord.Quote(Assembly!));
         return new(
+            HasTools ? $"{RestoreTools} || true" : "",
             $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} -p:UseAppHost=false",
             $"rm -rf {string.Join(' ', OutputFolders.Select(ShellWord.Quote))}",
             $"mkdir -p {output} && cp -R {Published}/. {output}",
@@ -88,6 +91,10 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
         await AllowInstalledSdkAsync(shell, cancel);
+        // Tools such as dotnet-ef run on the project's framework, which this machine may lack.
+        shell.Variables.TryAdd("DOTNET_ROLL_FORWARD", "Major");
+        if (HasTools)
+            await shell.TryRunAsync(RestoreTools, "the build fails if it needs those tools", cancel);
         var publish = $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} --disable-build-servers";
         await shell.RunAsync(publish, cancel);
         if (shell.Target is { } nodes && RuntimeOf(source.Folder(Published)) is { Packages.Count: > 0 } needed

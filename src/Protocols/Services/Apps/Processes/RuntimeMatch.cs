@@ -7,7 +7,7 @@ static class RuntimeMatch
 
     /// <summary>A member builds for the runtime that it has, or adds the project's own.</summary>
     const string RebuildRemedy
-        = "install that version there, or build the app again on a member, by a push or `quil app deploy --remote`";
+        = "install a matching one there, or build the app again on a member, by a push or `quil app deploy --remote`";
 
     /// <returns>What the machine lacks, with the remedy; null if it matches.</returns>
     public static string? Problem(AppProcess process, ProcessSupport machine)
