@@ -179,8 +179,11 @@ sealed class InstanceLifecycle(
         if (HasLostCopy && instance.Plan?.Standby?.IsReady == true)
             throw new Refusal(LastResort, "this node's copy of the volume was interrupted; the standby takes over");
         var process = app.Manifest.Process!;
-        if (!instance.IsAdmitted
-            && (await ports.FindProblemAsync(process) ?? apps.Admit(instance, app.Manifest)) is { } problem)
+        // The machine's runtime may have been upgraded since the instance last started.
+        var problem = instance.IsAdmitted
+            ? RuntimeMatch.Problem(process, await ports.Sandbox.SupportAsync(Background.Stopping))
+            : await ports.FindProblemAsync(process) ?? apps.Admit(instance, app.Manifest);
+        if (problem is not null)
             throw new Refusal(Declined, problem);
         if (HasVolume && await scope.Ports.Databases!.FindVolumeProblemAsync(Background.Stopping) is { } unsupported)
             throw new Refusal(Declined, unsupported);
