@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 using System.Security.Cryptography;
 
 namespace QuilActors.Protocols.Comms.Mix;
@@ -42,8 +44,9 @@ static class F61
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static ulong Dot(ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b)
     {
-        var low = 0UL;
-        for (var i = 0; i < a.Length;)
+        var i = Avx2.IsSupported ? a.Length - a.Length % Vector256<ulong>.Count : 0;
+        var low = i == 0 ? 0 : DotOfVectors(a[..i], b[..i]);
+        while (i < a.Length)
         {
             var high = 0UL;
             for (var end = Math.Min(a.Length, i + ProductsPerReduction); i < end; i++)
@@ -56,6 +59,25 @@ static class F61
             low = Add(folded & P, folded >> 61);
         }
         return low;
+    }
+
+    /// <summary>Splits each element at bit 31, since AVX2 multiplies only 32-bit numbers, and uses 2^61 = 1.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    static ulong DotOfVectors(ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b)
+    {
+        var left = MemoryMarshal.Cast<ulong, Vector256<ulong>>(a);
+        var right = MemoryMarshal.Cast<ulong, Vector256<ulong>>(b);
+        var (sum, p, low31) = (Vector256<ulong>.Zero, Vector256.Create(P), Vector256.Create((1UL << 31) - 1));
+        for (var i = 0; i < left.Length; i++)
+        {
+            var (a0, a1) = ((left[i] & low31).AsUInt32(), (left[i] >> 31).AsUInt32());
+            var (b0, b1) = ((right[i] & low31).AsUInt32(), (right[i] >> 31).AsUInt32());
+            var middle = Avx2.Multiply(a0, b1) + Avx2.Multiply(a1, b0);
+            sum += Avx2.Multiply(a0, b0) + (Avx2.Multiply(a1, b1) << 1) + (middle >> 30) + (middle << 31 & p);
+            sum = (sum & p) + (sum >> 61);
+        }
+        var total = Vector256.Sum(sum);
+        return Add(total & P, total >> 61);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -18,6 +18,8 @@ public sealed class F61Tests
             Assert.Equal((BigInteger)a * b % F61.P, F61.Multiply(a, b));
         }
         Assert.All(Samples[1..], a => Assert.Equal(1UL, F61.Multiply(a, F61.Invert(a))));
+        Assert.Equal(Samples.Zip(Samples[1..]).Aggregate(BigInteger.Zero, (sum, pair)
+            => sum + (BigInteger)pair.First * pair.Second) % F61.P, F61.Dot(Samples.AsSpan(1), Samples));
         Assert.Equal(
             Samples.Aggregate(BigInteger.Zero, (sum, a) => sum + (BigInteger)a * a) % F61.P, F61.Dot(Samples, Samples));
     }
