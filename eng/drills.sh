@@ -11,7 +11,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-last_release=5682cf52
+last_release=fedc4802
 old_checkout=$PWD/artifacts/release-$last_release
 precompiled=$PWD/artifacts/drills-build
 export QUIL=${QUIL:-$precompiled/quil}

@@ -32,7 +32,7 @@ from providers import ADDRESS, DIRECTORY, DIRECTORY_AN_HOUR_AHEAD, Providers
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PARTS = ("preflight", "tokens", "lose-joining", "lose-joined", "second", "grow", "drain", "restore", "age")
-OLD_HOME = CHECKOUT / "tests/Samples/SixthRelease"
+OLD_HOME = CHECKOUT / "tests/Samples/SeventhRelease"
 HOME_WITH_LONG_CHAIN = CHECKOUT / "tests/Samples/FifthRelease"
 REGISTRY_PORT = 5000
 MIRROR = f"QUIL_REGISTRY_MIRROR=http://127.0.0.1:{REGISTRY_PORT}"

@@ -23,7 +23,7 @@ public sealed class ScenarioLevelTests
     }
 
     [Theory]
-    [InlineData("", ChainLevel.Initial)]
+    [InlineData("", ChainLevel.Highest)]
     [InlineData("level = 3", 3)]
     [InlineData("level = highest", ChainLevel.Highest)]
     public void The_level_is_always_written_as_a_number(string setting, int level)

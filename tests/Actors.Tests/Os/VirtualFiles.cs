@@ -46,7 +46,7 @@ sealed class VirtualFiles
     public FilesQuota Quota { get; }
 
     /// <summary>The chain level of each node from its next start on.</summary>
-    public int Level { get; set; } = ChainLevel.Initial;
+    public int Level { get; set; } = ChainLevel.Highest;
 
     public Func<int> LatencyMs { get; set; } = () => HopMs;
 

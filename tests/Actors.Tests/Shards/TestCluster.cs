@@ -32,7 +32,8 @@ sealed class TestCluster : IAsyncDisposable
     /// <param name="shelves">A folder; with one, shards put their atoms there after a few writes.</param>
     public TestCluster(
         int count, TimeSpan? writeDeadline = null, ChainProbe? chain = null,
-        Func<TestNode, IShardPlacement>? spread = null, string? shelves = null, int level = 1)
+        Func<TestNode, IShardPlacement>? spread = null, string? shelves = null,
+        int level = Protocols.Consensus.ChainLevel.Highest)
     {
         (Chain, Level) = (chain, level);
         OpSigner[] signers = [.. Enumerable.Range(1, count).Select(i

@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.Net;
+using System.Text.Json.Nodes;
 using QuilActors.Cli.Tests.Apps;
 using QuilActors.Host.Setup;
 using QuilActors.Tests.Shared;
@@ -63,6 +64,27 @@ public abstract class OldHomeTests : IDisposable
         }
         await QuilAsync("audit", "verify");
     });
+
+    /// <summary>Checks the orders of the stack <c>shop</c>, and adds one.</summary>
+    private protected async Task OrderAsync(NodeLayout node, string order)
+    {
+        using var http = new HttpClient { DefaultRequestHeaders = { Host = "shop.localhost" } };
+        var url = new Uri($"http://127.0.0.1:{node.AppsPort}/?{order}");
+        var orders = Home.Expected["orders"]!.AsArray();
+
+        var answer = await Eventually.ReadAsync(ListAsync, words => words is ["ok", ..]);
+        Assert.Equal(orders.GetValues<string>(), answer[1..]);
+
+        using var response = await http.PostAsync(url, null);
+        response.EnsureSuccessStatusCode();
+        orders.Add(JsonValue.Create(order));
+
+        async Task<string[]> ListAsync()
+        {
+            using var listed = await http.GetAsync(url);
+            return (await listed.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
+    }
 
     async Task CheckVolumeAsync()
     {

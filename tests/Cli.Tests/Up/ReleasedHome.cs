@@ -41,6 +41,8 @@ sealed class ReleasedHome : IDisposable
 
     public static ReleasedHome Sixth() => Gunzip("SixthRelease", "home");
 
+    public static ReleasedHome Seventh() => Gunzip("SeventhRelease", "home");
+
     static MemoryStream Join(string folder, string parts)
         => new([.. Directory.GetFiles(folder, parts).Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
 

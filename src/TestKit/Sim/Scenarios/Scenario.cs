@@ -34,7 +34,7 @@ public sealed record Scenario
     public int? Keep { get; init; }
 
     /// <summary>The level of the genesis.</summary>
-    internal int Level { get; init; } = ChainLevel.Initial;
+    internal int Level { get; init; } = ChainLevel.Highest;
 
     /// <summary>Whether an operator raises the level to the highest during the faults.</summary>
     internal bool Upgrades { get; init; }

@@ -137,9 +137,7 @@ public sealed partial class ScenarioReader
         {
             Level = c.TextOrNull("level") switch
             {
-                // Earlier releases saved failures at this level without the key.
-                null => ChainLevel.Initial,
-                "highest" => ChainLevel.Highest,
+                null or "highest" => ChainLevel.Highest,
                 var text when int.TryParse(text, CultureInfo.InvariantCulture, out var level)
                     && level is >= ChainLevel.Initial and <= ChainLevel.Highest => level,
                 _ => Wrong(c, "level", $"must be 1..{ChainLevel.Highest} or highest", ChainLevel.Highest),
