@@ -33,7 +33,10 @@ static class ChainLevel
     /// <summary>The records of small writes to volumes, and all else that version 0.6.0 does not know.</summary>
     public const int Integrity = 8;
 
-    public const int Highest = Integrity;
+    /// <summary>The records of apps that version 0.7.0 does not know.</summary>
+    public const int Defaults = 9;
+
+    public const int Highest = Defaults;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;
