@@ -34,6 +34,12 @@ static class GitScripts
         {{Export}}
         """;
 
+    /// <summary>A small commit can name the same folder very many times, so the count stops at the limit.</summary>
+    const string RequireSmall = """
+        git ls-tree -r -t -l $commit | awk '{ bytes += $4 } NR > 200000 || bytes > 2147483648 { exit 1 }' ||
+          fail 'the commit has more than 2 GiB or 200,000 files; leave out what the app does not need'
+        """;
+
     /// <summary>Decides whether the build may read other folders than its own, and hashes what it may read. The files
     /// of the folders above count too, apart from documents, since tools look there for their settings. A wrong "yes"
     /// costs only a build, so any hint is enough: a link, a workspace, more <c>..</c> in a row than lead to the folder,
@@ -99,6 +105,7 @@ static class GitScripts
     /// <summary>Writes the tree as it is. The last line of standard error has the commit, the hash of the files that
     /// the build may read, and its author and subject.</summary>
     const string Export = $$"""
+        {{RequireSmall}}
         {{Scope}}
         {{RequireWhole}}
         echo '* -export-ignore -export-subst' >info/attributes

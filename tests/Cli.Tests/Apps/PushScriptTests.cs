@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using QuilActors.Gateways.Builds;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;
@@ -65,6 +66,23 @@ public sealed class PushScriptTests : IDisposable
         var (exit, said) = await RunAsync($"{setup}; send", folder);
 
         Assert.True(path is null ? exit == 0 : exit == 1 && said.Contains(path, StringComparison.Ordinal), said);
+    }
+
+    [ProcessFact("git")]
+    public async Task A_commit_with_a_billion_files_is_refused_without_listing_them()
+    {
+        var (exit, said) = await RunAsync("""
+            entry="100644 blob $(echo | git hash-object -w --stdin)"
+            for depth in 1 2 3 4 5 6 7 8 9; do
+              tree=$(for name in 0 1 2 3 4 5 6 7 8 9; do printf '%s\t%s\n' "$entry" $name; done | git mktree)
+              entry="040000 tree $tree"
+            done
+            git update-ref HEAD "$(git -c user.name=a -c user.email=a@b.test commit-tree -m many $tree)"
+            TMPDIR=$(dirname "$PWD") sh -c "$SCRIPT" git "$(git rev-parse HEAD)" "" "" "$PWD"
+            """, "");
+
+        Assert.Equal(1, exit);
+        Assert.Contains($"{IProcessSandbox.BytesMax >> 30} GiB or {IProcessSandbox.FilesMax:N0} files", said);
     }
 
     async Task<(int, string)> RunAsync(string steps, string folder)
