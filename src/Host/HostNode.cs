@@ -126,7 +126,12 @@ sealed class HostNode : IAsyncDisposable
                 _outbound.Dialled = [.. members.SelectMany(static one => one.Addresses)];
                 state.With(members).Write(_settings.HostStateFile!);
             },
-            OnNetwork = bytes => _outbound.Apply(HostNetwork.Decode(bytes) ?? HostNetwork.None),
+            OnNetwork = bytes =>
+            {
+                var network = HostNetwork.Decode(bytes) ?? HostNetwork.None;
+                _outbound.Apply(network);
+                _machine.NetworkDiskBytes = network.DiskBytes;
+            },
             Processes = archives => _machine.Processes(links, archives),
             Databases = _machine.Databases,
             ServeHttpAsync = async (stream, cancel) =>

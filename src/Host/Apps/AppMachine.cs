@@ -50,7 +50,8 @@ sealed class AppMachine : IAsyncDisposable
         var plainVolumes = LastCopies.In(FolderOf("volumes")).Where(static one => !EncryptedVolumes.IsEncrypted(one));
         foreach (var kept in LastCopies.In(FolderOf("databases")).Concat(plainVolumes))
             warn($"{kept} is kept in plain text, as its log was unreadable; delete it once the app runs elsewhere");
-        Sandbox = new(() => NodeSandbox.Create(settings, FolderOf("processes"), outbound, faults));
+        Sandbox = new(() => NodeSandbox.Create(
+            settings, FolderOf("processes"), outbound, faults, () => NetworkDiskBytes));
         _volumes = new(() => NodeSandbox.Volumes(
             Sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), level, _encryptedVolumes.Decrypt));
         if (settings.Apps.Processes is { IsIsolated: false })
@@ -67,6 +68,9 @@ sealed class AppMachine : IAsyncDisposable
     }
 
     public Lazy<IProcessSandbox> Sandbox { get; }
+
+    /// <inheritdoc cref="SandboxSettings.NetworkDiskBytes"/>
+    public long? NetworkDiskBytes { get; set; }
 
     public DatabasePorts Databases { get; }
 

@@ -158,6 +158,7 @@ sealed class NodeApps : IAsyncDisposable
             Domain = urls.Domain,
             Port = urls.Port,
             IsSecure = urls.IsSecure,
+            DiskBytes = _settings.Apps.Processes?.DiskBytes,
         };
     }
 

@@ -13,7 +13,8 @@ namespace QuilActors.Host.Apps;
 static class NodeSandbox
 {
     public static IProcessSandbox Create(
-        NodeSettings node, string folder, IOutboundPolicy? outbound = null, DiskFaults? faults = null)
+        NodeSettings node, string folder, IOutboundPolicy? outbound = null, DiskFaults? faults = null,
+        Func<long?>? networkDiskBytes = null)
     {
         if (!OperatingSystem.IsLinux())
             return NoSandbox.NeedsLinux;
@@ -24,6 +25,7 @@ static class NodeSandbox
             IsIsolated = processes.IsIsolated,
             Cgroup = processes.Cgroup,
             DiskBytes = processes.DiskBytes,
+            NetworkDiskBytes = () => networkDiskBytes?.Invoke(),
             PrivateFolders = PrivateFolders(node),
         };
         var rules = new OutboundRules(outbound?.Allowed ?? node.Apps.Outbound) { IsAdminPort = IsAdminPort };

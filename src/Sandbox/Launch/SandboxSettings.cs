@@ -20,6 +20,9 @@ sealed record SandboxSettings(string Folder)
     /// </summary>
     public long? DiskBytes { get; init; }
 
+    /// <summary>On a host, the members' value, which applies unless it has its own.</summary>
+    public Func<long?> NetworkDiskBytes { get; init; } = static () => null;
+
     /// <summary>Folders that apps must not see, even if they are inside <c>/usr</c> or a runtime's folder.</summary>
     public IReadOnlyList<string> PrivateFolders { get; init; } = [];
 
@@ -32,7 +35,7 @@ sealed record SandboxSettings(string Folder)
 
     public long DiskBytesFor(ProcessSpec spec)
         => Math.Min(spec.Limits.OwnDiskBytes ?? long.MaxValue, spec.Limits.DiskBytes ?? DiskBytes
-            ?? (spec.IsImage ? DiskLimits.Unlimited : DiskLimits.DefaultBytes))
+            ?? NetworkDiskBytes() ?? (spec.IsImage ? DiskLimits.Unlimited : DiskLimits.DefaultBytes))
             + (spec.DataFolder is null || spec.IsBuild ? 0 : ProcessLimits.DatabaseBytes);
 
     /// <summary>Many distributions keep <c>ip</c> off the path of an ordinary user.</summary>

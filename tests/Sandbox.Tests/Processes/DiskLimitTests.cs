@@ -14,6 +14,11 @@ public sealed class DiskLimitTests
         Assert.Equal(limit << 30, DiskLimits.Now(planned, 0, 0, (50L << 30, 100L << 30)));
     }
 
+    [Theory]
+    [InlineData(null, 5), InlineData(3L, 3)]
+    public void A_host_follows_the_members_unless_it_has_its_own_limit(long? own, long limit) => Assert.Equal(
+        limit, new SandboxSettings("") { DiskBytes = own, NetworkDiskBytes = () => 5 }.DiskBytesFor(new([], [])));
+
     [LinuxFact]
     public void The_longest_sparse_files_are_above_every_limit()
     {

@@ -13,7 +13,7 @@ sealed record NetworkEvent(string Kind, string Subject, string Message, string F
 {
     public const string Server = "server", Majority = "majority", Silence = "silence", Test = "test", Deploy = "deploy",
         DeployFailed = "deploy-failed", AppFailover = "app-failover", CommandFailed = "command-failed",
-        PreviewRemoved = "preview-removed";
+        PreviewRemoved = "preview-removed", HostJoined = "host-joined", HostRemoved = "host-removed";
 
     /// <summary>An incident that the table opens and resolves, not a survey.</summary>
     public const string Repository = "repository";

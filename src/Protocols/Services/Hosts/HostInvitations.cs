@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;
 
@@ -66,6 +67,8 @@ sealed class HostInvitations(TableTransaction tx)
         tx.RequireAdminSpace();
         var host = HostRows.Add(tx, claim.Key, invitation.Pool);
         Store(invitation with { Hosts = [.. invitation.Hosts, host.Name] });
+        NetworkEvents.Raise(tx, new(NetworkEvent.HostJoined, host.Name, $"{host.Name} has joined the pool {host.Pool}")
+        { IsSilent = true });
         return host;
     }
 

@@ -24,6 +24,9 @@ sealed record HostNetwork
 
     public bool IsSecure { get; init; }
 
+    /// <summary>The value of <c>quil.apps.disk</c>; null for the default.</summary>
+    public long? DiskBytes { get; init; }
+
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, HostNetworkJson.Default.HostNetwork);
 
     /// <returns>Null if it is malformed.</returns>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;
@@ -81,6 +82,8 @@ sealed class PoolService(TableTransaction tx, Input input)
             _invitations.RevokeThoseOf(current);
             HostRows.Remove(tx, current);
             HostPresence.OnRemoved(tx, key);
+            NetworkEvents.Raise(
+                tx, new(NetworkEvent.HostRemoved, current.Name, $"{current.Name} was removed") { IsSilent = true });
         }
         var host = HostRows.FindRemoved(tx, key)
             ?? throw new Refusal(JoinCalls.NotFound, "there is no such host; see `quil host ls`");
