@@ -22,6 +22,9 @@ sealed record DatabasePorts(IDatabaseFiles Files)
     /// <summary>The disk space that copies of volumes may still take.</summary>
     public Func<DiskUse, long> SpareBytes { get; init; } = static _ => long.MaxValue;
 
+    /// <summary>Whether the disk has only its reserve left, so that the apps' data cannot grow.</summary>
+    public bool IsAtReserve => SpareBytes(DiskUse.NewData) < DiskPolicy.ExhaustedBytes;
+
     /// <summary>The disk that stores the histories. Its total is 0 if it is not known.</summary>
     public Func<(long Free, long Total)> HistoryDisk { get; init; } = static () => default;
 

@@ -5,14 +5,14 @@ static class AccessVerbs
 {
     public static Command Access(CliContext context)
     {
-        var (app, options) = (new AppArgument(), new AccessOptions());
+        var (app, options, discard) = (new AppArgument(), new AccessOptions(), new DiscardOption());
         return Verb.Ask(context, "access", "Make an app public or private, or change what it may reach",
             async (parsed, admin, _, cancel) =>
             {
                 var route = app.Route(parsed, AppBuildRoutes.ChangeAccess).With(AppRoutes.Detach, true);
-                var change = await admin.CallAsync(route, options.ChangeOf(parsed), cancel);
+                var change = await admin.CallAsync(discard.Route(parsed, route), options.ChangeOf(parsed), cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
-            }, [app, .. options.All]);
+            }, [app, .. options.All, discard]);
     }
 
     public static Command Domain(CliContext context)

@@ -6,13 +6,13 @@ namespace QuilActors.Cli.Apps;
 static class ChangeClient
 {
     public static async Task<AppChangeView> DeployAsync(
-        AdminClient admin, Stream zip, CancellationToken cancel, IReadOnlyList<string>? outbound = null,
-        string? access = null)
+        AdminClient admin, Stream zip, DeployConsent consent, CancellationToken cancel,
+        IReadOnlyList<string>? outbound = null, string? access = null)
     {
         zip.Position = 0;
         using var body = new StreamContent(zip) { Headers = { ContentType = new("application/zip") } };
         var route = AccessOptions.WordsOf(outbound)
-            .Aggregate(AppRoutes.Deploy, static (all, word) => all.With(AppRoutes.Outbound, word));
+            .Aggregate(consent.Route(AppRoutes.Deploy), static (all, word) => all.With(AppRoutes.Outbound, word));
         return await admin.UploadAsync(access is null ? route : route.With(AppRoutes.Access, access), body, cancel);
     }
 

@@ -8,13 +8,14 @@ static class ChangeVerbs
         var app = new AppArgument();
         var version = new Argument<string?>("version")
         { Description = "version number; by default the previous live version", Arity = ArgumentArity.ZeroOrOne };
+        var discard = new DiscardOption();
         return Verb.Ask(context, "rollback", "Switch to another version; data and secrets stay",
             async (parsed, admin, _, cancel) =>
             {
                 var route = app.Route(parsed, AppRoutes.Rollback).With(AppRoutes.Version, parsed.GetValue(version));
-                var change = await admin.CallAsync(route.With(AppRoutes.Detach, true), cancel);
+                var change = await admin.CallAsync(discard.Route(parsed, route).With(AppRoutes.Detach, true), cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
-            }, app, version);
+            }, app, version, discard);
     }
 
     /// <param name="verb">disable or enable.</param>
@@ -22,11 +23,11 @@ static class ChangeVerbs
     {
         var app = new AppArgument();
         var service = ServiceVerbs.Option($"{verb} only this service of a stack");
+        var (isEnabled, discard) = (verb == "enable", new DiscardOption());
         return Verb.Ask(context, verb, description, async (parsed, admin, _, cancel) =>
         {
             if (parsed.GetValue(service) is { } only)
             {
-                var isEnabled = verb == "enable";
                 var ofService = isEnabled ? AppProcessRoutes.EnableService : AppProcessRoutes.DisableService;
                 var begun = await admin.CallAsync(
                     app.Route(parsed, ofService).With(AppProcessRoutes.Service, only), cancel);
@@ -34,21 +35,27 @@ static class ChangeVerbs
                 ChangeClient.Report(context, parsed, begun, $"{only} of {begun.Name} is {verb}d");
                 return;
             }
-            var change = await admin.CallAsync(app.Route(parsed, route), cancel);
+            var change = await admin.CallAsync(
+                app.Route(parsed, isEnabled ? route : discard.Route(parsed, route)), cancel);
             ChangeClient.Report(context, parsed, change, $"{change.Name} is {verb}d");
-        }, app, service);
+        }, isEnabled ? [app, service] : [app, service, discard]);
     }
 
     public static Command Remove(CliContext context)
     {
         var app = new AppArgument();
         var withData = new Option<bool>("--with-data") { Description = "also delete its database and actors' state" };
+        var (yes, discard) = (new Option<bool>("--yes") { Description = "do not ask" }, new DiscardOption());
         return Verb.Ask(context, "rm", "Delete an app with its versions and secrets",
             async (parsed, admin, _, cancel) =>
             {
+                if (parsed.GetValue(withData) && context.IsInteractive && !parsed.GetValue(yes)
+                    && !await context.AgreesAsync(
+                        $"This deletes {parsed.GetValue(app)} with all its data and their history. Continue?", cancel))
+                    throw new CliException(ExitCode.Failed, "Declined", "nothing was deleted");
                 var route = app.Route(parsed, AppRoutes.Delete).With(AppRoutes.WithData, parsed.GetValue(withData));
-                var change = await admin.CallAsync(route, cancel);
+                var change = await admin.CallAsync(discard.Route(parsed, route), cancel);
                 ChangeClient.Report(context, parsed, change, $"{change.Name} is deleted");
-            }, app, withData);
+            }, app, withData, yes, discard);
     }
 }

@@ -66,10 +66,11 @@ static class DeployVerb
         var remote = new Option<bool>("--remote") { Description = "upload the source, and build on a member" };
         var local = new Option<bool>(BuildPlace.LocalOption) { Description = "build here, also on macOS and Windows" };
         var pool = PoolOption("run it on the hosts of this pool, or on the members; later deploys keep it");
+        var discard = new DiscardOption();
         Symbol[] all =
         [
             folder, name, .. access.All, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset, remote, local, method, seen, pool,
+            showSecrets, reset, remote, local, method, seen, pool, discard,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -100,7 +101,7 @@ static class DeployVerb
                 throw new CliException(ExitCode.Usage, "Usage", $"{BuildPlace.LocalOption} contradicts --remote");
             if (parsed.GetValue(remote))
             {
-                await new RemoteDeploy(context, parsed, path, flags, compose).RunAsync(parsed.GetValue(reset), cancel);
+                await DeployRemotelyAsync();
                 return ExitCode.Ok;
             }
             var plan = isCompose && !flags.IsDryRun && !parsed.GetValue(reset)
@@ -112,14 +113,28 @@ static class DeployVerb
             if (plan is null && flags.IsDryRun && context.IsInBuild)
                 context.Say(parsed, Describe(AppProject.Load(path).Accepting(flags with { IsDryRun = false })));
             else if (plan is null)
-                await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, cancel);
+                await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, AskAsync, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
             else if (!parsed.GetValue(local) && await PrefersMemberAsync(context, parsed, plan, compose, cancel))
-                await new RemoteDeploy(context, parsed, path, flags, compose).RunAsync(parsed.GetValue(reset), cancel);
+                await DeployRemotelyAsync();
             else
-                await DeployProcessAsync(context, parsed, plan, cancel);
+                await DeployProcessAsync(context, parsed, plan, AskAsync, cancel);
             return ExitCode.Ok;
+
+            Task DeployRemotelyAsync() => new RemoteDeploy(context, parsed, path, flags, compose)
+                .RunAsync(parsed.GetValue(reset), parsed.GetValue(discard), cancel);
+
+            async Task<DeployConsent> AskAsync(AdminClient admin, string app)
+            {
+                // A member builds in a temporary folder, and a registry's image needs none.
+                if (context.IsInBuild || (flags.Image is { } own && ImageSource.Of(own) is ImageSource.Registry))
+                    return new(parsed.GetValue(discard));
+                var root = DeployPlan.FolderOf(path, compose);
+                var isNamed = (flags.Name ?? ProcessProject.NameIn(root)) is not null;
+                return new(
+                    parsed.GetValue(discard), await ProjectIdentity.ClaimAsync(admin, root, app, isNamed, cancel));
+            }
         }, all);
     }
 
@@ -156,7 +171,8 @@ static class DeployVerb
         if (context.IsOnLinux || !context.IsRemote(parsed) || !BuildPlace.HasBuild(plan))
             return false;
         using var admin = context.Admin(parsed);
-        var check = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plan.Project.Flags.Pool);
+        var check = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plan.Project.Flags.Pool)
+            .With(AppRoutes.DiscardFiles, true);
         // Layers and builds on members begin at the same level.
         var obstacle = BuildPlace.LocalInputOf(plan, compose) is { } input ? $"the project takes {input}"
             : (await admin.CallAsync(check, plan.Project.Draft, cancel)).TakesLayers ? null
@@ -168,10 +184,11 @@ static class DeployVerb
     }
 
     static async Task DeployProcessAsync(
-        CliContext context, ParseResult parsed, DeployPlan plan, CancellationToken cancel)
+        CliContext context, ParseResult parsed, DeployPlan plan, Func<AdminClient, string, Task<DeployConsent>> ask,
+        CancellationToken cancel)
     {
         using var admin = context.Admin(parsed);
-        var deploy = new ProcessDeploy(context, parsed, admin, plan);
+        var deploy = new ProcessDeploy(context, parsed, admin, plan, await ask(admin, plan.Project.Draft.Name));
         AppChangeView change;
         using (var folder = new BuildFolder(plan.Project.Draft.Name))
             change = await deploy.BeginAsync(folder, cancel);
@@ -181,13 +198,15 @@ static class DeployVerb
     }
 
     static async Task DeployWasmAsync(
-        CliContext context, ParseResult parsed, AppProject project, DeployFlags flags, CancellationToken cancel)
+        CliContext context, ParseResult parsed, AppProject project, DeployFlags flags,
+        Func<AdminClient, string, Task<DeployConsent>> ask, CancellationToken cancel)
     {
         using var admin = context.Admin(parsed);
+        var consent = await ask(admin, project.Manifest.Name);
         if (!flags.SkipsBuild)
             project = await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-        var change = await ChangeClient.DeployAsync(admin, zip, cancel, flags.Outbound, project.Access);
+        var change = await ChangeClient.DeployAsync(admin, zip, consent, cancel, flags.Outbound, project.Access);
         await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true,
             project.Access is null ? null : project.Manifest);
     }

@@ -59,6 +59,9 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
         }
     }
 
+    /// <summary>The node itself is temporary.</summary>
+    static DeployConsent Consent => new(DiscardsFiles: true);
+
     async Task TryDeployAsync(BuildFolder folder, CancellationToken cancel)
     {
         try
@@ -66,7 +69,7 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
             if (app.Load(context) is { } plan)
             {
                 (_deployed, _watcher.Ignored) = ([], plan.Project.Ignored());
-                var change = await new ProcessDeploy(context, parsed, admin, plan).BeginAsync(folder, cancel);
+                var change = await new ProcessDeploy(context, parsed, admin, plan, Consent).BeginAsync(folder, cancel);
                 await ReportAsync(change, cancel);
                 return;
             }
@@ -102,7 +105,7 @@ sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, 
         var hash = await SHA256.HashDataAsync(zip, cancel);
         if (hash.AsSpan().SequenceEqual(_deployed))
             return;
-        var change = await ChangeClient.DeployAsync(admin, zip, cancel);
+        var change = await ChangeClient.DeployAsync(admin, zip, Consent, cancel);
         _deployed = hash;
         await ReportAsync(change, cancel);
     }

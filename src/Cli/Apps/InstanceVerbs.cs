@@ -24,6 +24,7 @@ static class InstanceVerbs
     {
         var app = new AppArgument();
         var service = ServiceVerbs.Option("restart only this service of a stack");
+        var discard = new DiscardOption();
         return Verb.Ask(context, "restart", "Replace the instances of a process app",
             async (parsed, admin, print, cancel) =>
             {
@@ -34,22 +35,23 @@ static class InstanceVerbs
                     return;
                 }
                 var route = app.Route(parsed, AppProcessRoutes.Restart).With(AppRoutes.Detach, true);
-                var change = await admin.CallAsync(route, cancel);
+                var change = await admin.CallAsync(discard.Route(parsed, route), cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
-            }, app, service);
+            }, app, service, discard);
     }
 
     public static Command Move(CliContext context)
     {
         var (app, pool) = (new AppArgument(), DeployVerb.PoolOption("a pool from `quil host ls`, or members"));
         pool.Required = true;
+        var discard = new DiscardOption();
         return Verb.Ask(context, "move", "Move a process app to the hosts of a pool, or back to the members",
             async (parsed, admin, _, cancel) =>
             {
                 var route = app.Route(parsed, AppProcessRoutes.Move).With(AppRoutes.Detach, true);
-                var change = await admin.CallAsync(route, new(parsed.GetValue(pool)), cancel);
+                var change = await admin.CallAsync(discard.Route(parsed, route), new(parsed.GetValue(pool)), cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
-            }, app, pool);
+            }, app, pool, discard);
     }
 
     public static Command Scale(CliContext context)
@@ -57,10 +59,12 @@ static class InstanceVerbs
         var app = new AppArgument();
         var counts = new Argument<string[]>("counts")
         { Description = "by process type or service, as in web=3 worker=0", Arity = ArgumentArity.OneOrMore };
+        var discard = new DiscardOption();
         return Verb.Ask(context, "scale", "Set the number of instances", async (parsed, admin, print, cancel) =>
         {
             var request = new AppScaleRequest(ParseCounts(parsed.GetValue(counts)!));
-            var change = await admin.CallAsync(app.Route(parsed, AppProcessRoutes.Scale), request, cancel);
+            var route = discard.Route(parsed, app.Route(parsed, AppProcessRoutes.Scale));
+            var change = await admin.CallAsync(route, request, cancel);
             foreach (var note in change.Notes)
                 context.Say(parsed, note);
             foreach (var (name, count) in request.Counts.Where(static one => one.Key is not ("web" or "stack")))
@@ -69,7 +73,7 @@ static class InstanceVerbs
             Print(context, print, instances);
             if (instances.Formation is var (_, ready, wanted) && ready < wanted)
                 context.Say(parsed, $"{ready} of {wanted} instances are ready; the nodes keep trying");
-        }, app, counts);
+        }, app, counts, discard);
     }
 
     /// <param name="only">The value of <c>--service</c>.</param>

@@ -3,7 +3,8 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Builds a process app, uploads the archives that the network lacks, and begins the rollout.</summary>
-sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient admin, DeployPlan plan)
+sealed class ProcessDeploy(
+    CliContext context, ParseResult parsed, AdminClient admin, DeployPlan plan, DeployConsent consent)
 {
     const int LinesKept = 50;
 
@@ -46,6 +47,9 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             return await DeploySiteAsync(folder, cancel);
         // A build can take minutes, so what the network would refuse is found first.
         var check = await CheckDraftAsync(cancel);
+        // An outage of the registry must not move the app to another version of its runtime.
+        if (check.HasLiveImage == true)
+            plan = plan with { WithoutImage = null };
         if (Project.Flags.Outbound is not null && check.TakesOutbound != true)
             throw NodeLacks(BuildFlags.Outbound);
         if (Project.Flags.IsForHosts && check.Pool is null)
@@ -90,7 +94,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         var built = await ExplainAsync(() => BuilderFor(folder, images, null, cancel).BuildSiteAsync(cancel));
         var project = site.Find(built);
         await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
-        return await ChangeClient.DeployAsync(admin, zip, cancel, Project.Flags.Outbound, project.Access);
+        return await ChangeClient.DeployAsync(admin, zip, consent, cancel, Project.Flags.Outbound, project.Access);
     }
 
     ProcessBuilder BuilderFor(
@@ -158,7 +162,8 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
 
     async Task<AppCheckView> CheckAsync(ProcessBuild build, CancellationToken cancel)
     {
-        var route = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, Project.Flags.Pool);
+        var route = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, Project.Flags.Pool)
+            .With(AppRoutes.DiscardFiles, consent.DiscardsFiles);
         var check = await admin.CallAsync(route, build, cancel);
         foreach (var warning in check.Warnings?.Where(_warned.Add) ?? [])
             context.Complain($"warning: {warning}");
@@ -253,7 +258,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         }
         try
         {
-            var route = AppProcessRoutes.Deploy.With(AppProcessRoutes.Pool, Project.Flags.Pool);
+            var route = consent.Route(AppProcessRoutes.Deploy).With(AppProcessRoutes.Pool, Project.Flags.Pool);
             return await admin.UploadAsync(route.With(AppRoutes.Detach, true), body, cancel);
         }
         finally

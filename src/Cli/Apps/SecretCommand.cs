@@ -19,6 +19,7 @@ static class SecretCommand
         { Description = "refused without being printed", Hidden = true, Arity = ArgumentArity.ZeroOrMore };
         var build = new Option<bool>("--build") { Description = "also give it to build steps and declared ARGs" };
         var noBuild = new Option<bool>("--no-build") { Description = "withhold it from them again" };
+        var discard = new DiscardOption();
 
         async Task ChangeAsync(ParseResult parsed, AdminClient admin, bool isSet, CancellationToken cancel)
         {
@@ -36,8 +37,9 @@ static class SecretCommand
             using var value = new StringContent(text);
             var route = app.Route(parsed, isSet ? AppRoutes.SetSecret : AppRoutes.DeleteSecret)
                 .With(AppRoutes.Secret, secret).With(AppRoutes.Detach, true);
-            var change = forBuilds is null ? await admin.UploadAsync(route, value, cancel)
-                : await admin.CallAsync(app.Route(parsed, AppVariableRoutes.Change).With(AppRoutes.Detach, true),
+            var change = forBuilds is null ? await admin.UploadAsync(discard.Route(parsed, route), value, cancel)
+                : await admin.CallAsync(
+                    discard.Route(parsed, app.Route(parsed, AppVariableRoutes.Change)).With(AppRoutes.Detach, true),
                     new() { Set = new Dictionary<string, VariableSetting> { [secret] = new(text, forBuilds) } },
                     cancel);
             change = await ChangeClient.FollowAsync(context, parsed, admin, change, cancel);
@@ -47,7 +49,7 @@ static class SecretCommand
         return Verb.Group("secret", "Manage an app's secrets, which are never shown",
             Verb.Ask(context, "set", "Set a secret from standard input",
                 (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: true, cancel),
-                app, name, extra, build, noBuild),
+                app, name, extra, build, noBuild, discard),
             Verb.Ask(context, "ls", "List the names of the secrets", async (parsed, admin, print, cancel) =>
             {
                 var names = await NamesAsync(admin, app, parsed, cancel);
@@ -55,7 +57,7 @@ static class SecretCommand
                     ServiceJson.Default.JsonObject, new Column<JsonObject>("SECRET", static row => $"{row["name"]}"));
             }, app),
             Verb.Ask(context, "rm", "Delete a secret",
-                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: false, cancel), app, name));
+                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: false, cancel), app, name, discard));
     }
 
     /// <summary>An app may have secrets before its first deploy.</summary>

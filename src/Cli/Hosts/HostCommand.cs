@@ -54,10 +54,11 @@ static class HostCommand
 
     static Command Drain(CliContext context)
     {
-        var name = NameArgument();
+        var (name, discard) = (NameArgument(), new DiscardOption());
         const string What = "Move a host's apps to the others of its pool, so that it can be stopped";
         return Verb.Ask(context, "drain", What, (parsed, admin, print, cancel)
-            => DrainSteps.OfHost(context, parsed, admin, parsed.GetValue(name)!).DrainAsync(print, cancel), name);
+            => DrainSteps.OfHost(context, parsed, admin, parsed.GetValue(name)!)
+                .DrainAsync(print, parsed.GetValue(discard), cancel), name, discard);
     }
 
     static Command Resume(CliContext context)

@@ -29,11 +29,11 @@ sealed class DrainSteps(CliContext context, ParseResult parsed, AdminClient admi
             Rebalance = HostRoutes.Rebalance.With(HostRoutes.Host, name),
         };
 
-    public async Task DrainAsync(Printer print, CancellationToken cancel)
+    public async Task DrainAsync(Printer print, bool discardsFiles, CancellationToken cancel)
     {
         DrainView? view = null;
         while (view?.Pending.All(static one => one.IsBlocked) != true)
-            view = await FollowAsync(Drain, view, cancel);
+            view = await FollowAsync(Drain.With(AppRoutes.DiscardFiles, discardsFiles), view, cancel);
         RequireDone(view);
         print.One(view, ServerJson.Default.DrainView, ("drained", view.Server));
         context.Say(parsed, $"you can stop it now; afterwards, run `{ResumeCommand(view)}`");

@@ -27,13 +27,14 @@ static class MaintenanceVerbs
 
     public static Command Drain(CliContext context)
     {
-        var name = NameArgument();
+        var (name, discard) = (NameArgument(), new DiscardOption());
         const string What = "Move a server's apps to the others, so that it can be stopped";
         return Verb.Ask(context, "drain", What, async (parsed, admin, print, cancel) =>
         {
             var server = parsed.GetValue(name) ?? await OwnNameAsync(context, parsed, admin, cancel);
-            await DrainSteps.OfServer(context, parsed, admin, server).DrainAsync(print, cancel);
-        }, name);
+            await DrainSteps.OfServer(context, parsed, admin, server)
+                .DrainAsync(print, parsed.GetValue(discard), cancel);
+        }, name, discard);
     }
 
     public static Command Resume(CliContext context)

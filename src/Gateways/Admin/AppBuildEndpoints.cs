@@ -138,6 +138,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         if ((await ReadPrivateAsync(AppBuildRoutes.SetSecrets, http)).Values is not { Count: > 0 and <= CountMax } all
             || all.ContainsValue(null!))
             throw AdminException.BadRequest($"values must have 1 to {CountMax} names, each with a text");
+        await new FileGuard(context, http).CheckRestartAsync(all!);
         if (await new AppVariableEndpoints(context).TrySetSecretsAsync(http, apps, all!) is { } listed)
             return listed;
         var set = all.ToDictionary(static one => one.Key, static one => new VariableSetting(one.Value));
@@ -149,6 +150,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     {
         var change = await ReadPrivateAsync(AppBuildRoutes.ChangeAccess, http);
         await context.Services!.RequireLevelAsync(ChainLevel.Integrity, "this change", http.RequestAborted);
+        await new FileGuard(context, http).CheckSwitchAsync(AppRequests.Name(http), change.ApplyTo);
         var update = await EditAsync(http, app => AppCalls.ChangeAccess(app, change));
         AuditedRequest.Of(http).Note($"public={(update.Manifest.Http.IsPublic ? "true" : "false")} "
             + $"outbound={string.Join(',', update.Manifest.Outbound.DefaultIfEmpty(OutboundChoice.None))}");

@@ -11,12 +11,7 @@ sealed class AppChangeReplies(AdminContext context)
     public AdminHandler Handle(AdminRoute<AppChangeView> route, Func<HttpContext, AppPlatform, Task<AppUpdate>> change)
         => route.Handle(context, async (http, apps) =>
         {
-            // A deploy has no name in its path. Its check warns, while there is still time to cancel it.
-            var written = await AppProcessViews.FindWrittenAsync(apps, AppRequests.Name(http));
             var update = await change(http, apps);
-            var isBranch = update.App.Name != AppRequests.Name(http);
-            if (written.Count > 0 && !isBranch && (update.Rollout is not null || update.App.IsDisabled))
-                update = update with { Notes = [.. update.Notes, .. DiscardedFiles.Notes(written)] };
             // No member has anything to apply before an app's first deploy.
             if (update.App.Serial == 0)
                 return ViewOf(update, null, new([], []));

@@ -20,7 +20,11 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         AppRoutes.Get.Handle(context, ShowAsync),
         Change(AppRoutes.Deploy, (http, apps) => apps.Deployer.DeployAsync(http.Deployer(), http.Request.Body,
             http.Repeated(AppRoutes.Outbound) is [_, ..] all ? OutboundChoice.Parse(all) : null, http.RequestAborted,
-            http.OptionalText(AppRoutes.Access))),
+            http.OptionalText(AppRoutes.Access), async next =>
+            {
+                await new FileGuard(context, http).CheckDeployAsync(next, pool: null);
+                return new() { Project = AppRequests.Project(http) };
+            })),
         Change(AppRoutes.Rollback, RollbackAsync),
         Change(AppRoutes.Disable, (http, _) => SetDisabledAsync(http, true)),
         Change(AppRoutes.Enable, (http, _) => SetDisabledAsync(http, false)),
@@ -59,7 +63,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
             Ports = AppPortViews.Of(app.Manifest, members),
             Forwards = AppPortViews.ForwardsOf(members),
             Schedules = schedules,
-            Warnings = await AppProcessViews.WarningsAsync(apps, app.Manifest),
+            Warnings = AppProcessViews.Warnings(apps, app.Manifest, await AppProcessViews.FindWrittenAsync(apps, name)),
             Instances = await AppProcessViews.ListAsync(apps, await AppRequests.FindAsync(context, http, apps)),
             Volume = await apps.Databases.FindAsync(ImageKind.Volume, name, http.RequestAborted),
             Database = await apps.Databases.FindAsync(ImageKind.Database, name, http.RequestAborted) is { } database
@@ -70,19 +74,25 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
     AdminHandler Change(AdminRoute<AppChangeView> route, Func<HttpContext, AppPlatform, Task<AppUpdate>> change)
         => new AppChangeReplies(context).Handle(route, change);
 
-    static Task<AppUpdate> RollbackAsync(HttpContext http, AppPlatform apps)
+    Task<AppUpdate> RollbackAsync(HttpContext http, AppPlatform apps)
     {
         var version = (int?)http.OptionalNumber(AppRoutes.Version);
-        return apps.Deployer.RollbackAsync(http.Deployer(), AppRequests.Name(http), version, http.RequestAborted);
+        return apps.Deployer.RollbackAsync(http.Deployer(), AppRequests.Name(http), version, http.RequestAborted,
+            next => new FileGuard(context, http).CheckSwitchAsync(next.Name, _ => next));
     }
 
     async Task<AppUpdate> SetDisabledAsync(HttpContext http, bool isDisabled)
-        => AppCalls.ReadUpdate(await AskAsync(http, AppCalls.SetDisabled(AppRequests.Name(http), isDisabled)));
+    {
+        if (isDisabled)
+            await new FileGuard(context, http).CheckStopAsync();
+        return AppCalls.ReadUpdate(await AskAsync(http, AppCalls.SetDisabled(AppRequests.Name(http), isDisabled)));
+    }
 
     async Task<AppUpdate> SetSecretAsync(HttpContext http, AppPlatform apps, string? value)
     {
         var name = http.PathValue(AppRoutes.Secret);
         var change = new Dictionary<string, string?> { [name] = value };
+        await new FileGuard(context, http).CheckRestartAsync(change);
         return await new AppVariableEndpoints(context).TrySetSecretsAsync(http, apps, change)
             ?? await apps.Deployer.SetSecretAsync(
                 http.Deployer(), AppRequests.Name(http), name, value, http.RequestAborted);
@@ -95,9 +105,11 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
             : throw AdminException.BadRequest("a secret must be UTF-8 text; encode other data with base64");
     }
 
-    static async Task<AppChangeView> RemoveAsync(HttpContext http, AppPlatform apps)
+    async Task<AppChangeView> RemoveAsync(HttpContext http, AppPlatform apps)
     {
         var withData = http.Flag(AppRoutes.WithData);
+        if (!withData)
+            await new FileGuard(context, http).CheckStopAsync();
         var update = await apps.Deployer.RemoveAsync(
             http.Deployer(), AppRequests.Name(http), withData, http.RequestAborted);
         return await AppChangeReplies.ReplyAsync(update, url: null,

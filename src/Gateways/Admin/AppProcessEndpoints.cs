@@ -67,6 +67,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
         var missing = await apps.ProcessDeployer
             .CheckAsync(http.Deployer(), manifest, PoolOf(http), http.RequestAborted);
+        await new FileGuard(context, http).CheckDeployAsync(manifest, PoolOf(http));
         var pool = await FindPoolAsync(http, apps, manifest.Name, manifest.Process!);
         var support = pool.Pool is null && apps.Sandbox is { } sandbox
             ? await sandbox.SupportAsync(http.RequestAborted) : null;
@@ -80,9 +81,11 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             LacksPythonPackage = pool.Pool is not null ? pool.LacksPythonPackage
                 : support is null ? null : RuntimeMatch.LacksPythonPackage(manifest.Process, support),
             TakesOutbound = true,
+            HasLiveImage = apps.Client.Directory.Find(manifest.Name)
+                is { Plan.Live: not null, Manifest.Process.Image: not null },
             Pool = pool.Pool ?? PoolNames.Members,
             Platform = support?.Platform ?? pool.Platform,
-            Warnings = await AppProcessViews.WarningsAsync(apps, manifest),
+            Warnings = AppProcessViews.Warnings(apps, manifest, written: []),
             Digests = manifest.Process.IsCompose
                 ? await apps.ProcessDeployer.LiveDigestsAsync(manifest.Name, http.RequestAborted) : null,
             AddOns = [.. AddOns.In(manifest.Process)
@@ -112,10 +115,16 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         {
             var manifest = await NextAsync() is { Name: AppProcessRoutes.BuildPart } first
                 ? await ReadBuildAsync(http, apps, first.Content) : throw malformed;
+            var options = new DeployOptions
+            {
+                Pool = PoolOf(http),
+                Project = AppRequests.Project(http),
+                TakesFilesOf = await new FileGuard(context, http).CheckDeployAsync(manifest, PoolOf(http)),
+            };
             return await apps.ProcessDeployer
-                .DeployAsync(http.Deployer(), manifest, PoolOf(http), NextAsync, http.RequestAborted);
+                .DeployAsync(http.Deployer(), manifest, options, NextAsync, http.RequestAborted);
         }
-        catch (Refusal)
+        catch (Exception refused) when (refused is Refusal or AdminException { Status: 409 })
         {
             // A client that is still sending would see a broken connection instead of the cause.
             await http.Request.Body.DrainAsync(http.RequestAborted);
@@ -173,18 +182,26 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task<AppUpdate> RestartAsync(HttpContext http, AppPlatform apps)
-        => AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Restart(AppRequests.Name(http))));
+    {
+        await new FileGuard(context, http).CheckRestartAsync(new Dictionary<string, string?>());
+        return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Restart(AppRequests.Name(http))));
+    }
 
     async Task<AppUpdate> MoveAsync(HttpContext http, AppPlatform apps)
     {
         if (await AppProcessRoutes.Move.ReadAsync(http) is not { Pool: { } pool })
             throw AdminException.BadRequest("""the body must be like {"pool":"web"}""");
         await context.Services!.RequireLevelAsync(HostRows.Level, AppPools.Feature, http.RequestAborted);
+        if (apps.Client.Directory.Find(AppRequests.Name(http))?.Pool != PoolNames.Parse(pool))
+            await new FileGuard(context, http).CheckStopAsync();
         return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Move(AppRequests.Name(http), pool)));
     }
 
     async Task<AppUpdate> ScaleAsync(HttpContext http, AppPlatform apps)
-        => await AppProcessRoutes.Scale.ReadAsync(http) is { Counts: { Count: > 0 } counts }
-            ? AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Scale(AppRequests.Name(http), counts)))
-            : throw AdminException.BadRequest("""the body must be like {"counts":{"web":3}}""");
+    {
+        if (await AppProcessRoutes.Scale.ReadAsync(http) is not { Counts: { Count: > 0 } counts })
+            throw AdminException.BadRequest("""the body must be like {"counts":{"web":3}}""");
+        await new FileGuard(context, http).CheckScaleAsync(counts);
+        return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Scale(AppRequests.Name(http), counts)));
+    }
 }

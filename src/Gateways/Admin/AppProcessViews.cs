@@ -67,9 +67,11 @@ static class AppProcessViews
     }
 
     /// <summary>The data that the app does not keep with these settings; null if there is none.</summary>
-    public static async Task<IReadOnlyList<string>?> WarningsAsync(AppPlatform apps, AppManifest manifest)
+    /// <param name="written">What the running instances have outside their volumes.</param>
+    public static IReadOnlyList<string>? Warnings(
+        AppPlatform apps, AppManifest manifest, IReadOnlyList<WrittenFolder> written)
     {
-        var warnings = DiscardedFiles.Warnings(manifest.Process!, await FindWrittenAsync(apps, manifest.Name));
+        var warnings = DiscardedFiles.Warnings(manifest.Process!, written);
         var live = apps.Client.Directory.Find(manifest.Name);
         warnings.AddRange(StackHazards.ChangedVariables(live?.Manifest.Process?.Stack, manifest.Process!.Stack));
         warnings.AddRange(StackRules.Dropped(live?.Manifest.Process?.Stack, manifest.Process!));
@@ -100,6 +102,7 @@ static class AppProcessViews
         var instance = info.Instance;
         var state = instance.IsStranded ? "stranded"
             : instance is { Goal: InstanceGoal.Stop, State: not InstanceState.Stopped } ? "stopping"
+            : instance.Status.IsFinished ? "finished"
             : $"{instance.State}".ToLowerInvariant();
         return new(instance.Name, instance.Generation.Version, info.Node, state,
             Instant.FromUnixMilliseconds(instance.Since), instance.Status.Restarts, info.Usage?.MemoryBytes,

@@ -34,6 +34,14 @@ static class AppRequests
     public static Signer Deployer(this HttpContext http)
         => Signer.Deployer(AdminCaller.Of(http).Token?.App, AdminCaller.Of(http).Build);
 
+    /// <summary>The values of <see cref="AppRoutes.Project"/>; null if there are none.</summary>
+    public static IReadOnlyList<string>? Project(HttpContext http) => http.Repeated(AppRoutes.Project) switch
+    {
+        [] => null,
+        { Length: <= 4 } marks when marks.All(static one => one.Length <= 64) => marks,
+        _ => throw AdminException.BadRequest("a deploy may have 4 values of project, each of at most 64 characters"),
+    };
+
     /// <summary>The route parameter <c>{app}</c>.</summary>
     public static string Name(HttpContext http) => http.PathValue(AppRoutes.App).ToLowerInvariant();
 

@@ -50,6 +50,12 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
         if (names.Length is 0 or > CountMax)
             throw AdminException.BadRequest($"set and remove must name 1 to {CountMax} variables together");
         await context.Services!.RequireLevelAsync(ChainLevel.Integrity, VariableEditor.Feature, http.RequestAborted);
+        var secrets = (change.Set?.AsEnumerable() ?? []).Where(static one => one.Value?.Value is not null)
+            .ToDictionary(static one => one.Key, static one => one.Value.Value);
+        foreach (var name in change.Remove?.OfType<string>() ?? [])
+            secrets[name] = null;
+        if (!change.IsDeferred && secrets.Count > 0)
+            await new FileGuard(context, http).CheckRestartAsync(secrets);
         var update = await ApplyAsync(http, apps, change, sparesBuildOnly: false);
         // A refused name may be a value that was typed into the wrong place.
         AuditedRequest.Of(http).Note($"variables={string.Join(',', names)}");

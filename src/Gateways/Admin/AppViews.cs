@@ -34,6 +34,7 @@ static class AppViews
     {
         Caller = version.Origin?.Caller,
         Commit = version.Commit,
+        Project = version.Project,
         Branch = version.Origin?.Branch,
         Author = version.Origin?.Author,
         Subject = version.Origin?.Subject,

@@ -32,7 +32,8 @@ sealed class DrainProgress(AdminContext context, HttpContext http)
     /// <summary>A refusal, as by a leader of 0.5.0, ends the stream before a line without moves.</summary>
     public async IAsyncEnumerable<DrainView> RebalanceAsync(string name, Bytes32 key)
     {
-        var (request, began) = (new DrainRequest(key, [], []), context.Time.GetTimestamp());
+        var request = new DrainRequest(key, [], []) { Tried = await new FileGuard(context, http).FindImmovableAsync() };
+        var began = context.Time.GetTimestamp();
         while (await TryAskAsync(DrainCalls.Rebalance(request)) is { } state)
         {
             yield return ViewOf(name, state);

@@ -75,6 +75,7 @@ sealed class HostEndpoints(AdminContext context) : ICommandPalette
     async Task DrainAsync(HttpContext http)
     {
         var host = await FindAsync(http);
+        await new FileGuard(context, http).CheckDrainAsync(host.Key);
         var request = new DrainRequest(host.Key, [], []);
         var states = new DrainProgress(context, http).FollowAsync(
             request, await ChangeAsync(http, DrainCalls.Begin(request)), static () => Task.FromResult<Bytes32[]>([]));

@@ -57,6 +57,7 @@ sealed class ServerEndpoints(AdminContext context) : ICommandPalette
     {
         var servers = await _survey.RunAsync();
         var server = Find(http, servers);
+        await new FileGuard(context, http).CheckDrainAsync(server.PublicKey);
         var request = new DrainRequest(server.PublicKey, UnreadyAmong(servers), []);
         var states = new DrainProgress(context, http).FollowAsync(
             request, await ChangeAsync(http, server, DrainCalls.Begin(request)),

@@ -106,7 +106,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             if (!at.Has(key))
                 return;
             if (defaults?.Process is { IsCompose: true }
-                && key is "web" or "release" or "database" or "volume" or "with")
+                && key is "web" or "release" or "stop-time" or "database" or "volume" or "with")
                 at.Reject("does not apply to a Compose file, which has the commands, services and volumes", key);
             else if (_app.Process is { } process)
                 Set(at, key, _app with { Process = change(process) });
@@ -118,13 +118,17 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
 
         Change(section, "web", process => process with { Web = UnlessOff("web") });
         Change(section, "release", process => process with { Release = UnlessOff("release") });
-        Change(section, "health", process => process with { Health = UnlessOff("health") });
+        Change(section, "health", process => UnlessOff("health") is { } path ? process with { Health = path }
+            : process with { Health = null, MustAnswer = null });
+        Change(section, "stop-time", process => process with { StopTime = section.DurationOrNull("stop-time") });
         Change(section, "instances", process => process with { Instances = section.IntOrNull("instances") });
         Change(section, "idle",
             process => process with { Idle = UnlessOff("idle") is null ? null : section.DurationOrNull("idle") });
         Change(root, "database", process => process with { HasDatabase = root.Bool("database") });
         Change(root, "volume", process => ReadVolumes() is { } paths ? process with { Volumes = paths }
             : process with { Volumes = null, Image = WithoutVolumes(process.Image) });
+        Change(root, "scratch", process => process with
+        { Scratch = VolumeFolders.Normalize(Entries("scratch", key => root.TextListOrNull(key) ?? [])) });
         Change(root, "tcp", process => process with { Tcp = ReadPublishedPorts() });
         Change(root, "with", ReadAddOns);
         Change(root, "strict-isolation", process => process with { IsStrict = root.Bool("strict-isolation") });

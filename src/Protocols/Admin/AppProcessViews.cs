@@ -69,6 +69,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>True if this node knows the build's `outbound`.</summary>
     public bool? TakesOutbound { get; init; }
 
+    /// <summary>True if the app's live version runs in an image.</summary>
+    public bool? HasLiveImage { get; init; }
+
     /// <summary>The pool in which it would run, or `members`. Releases without hosts omit it.</summary>
     public string? Pool { get; init; }
 

@@ -98,6 +98,9 @@ sealed record AppVersionView(int Version, Instant Deployed, string User)
     /// <summary>The Git commit from which a member has built it.</summary>
     public string? Commit { get; init; }
 
+    /// <summary>The values of `project` in the latest deploy that had any.</summary>
+    public IReadOnlyList<string>? Project { get; init; }
+
     /// <summary>The Git branch of that commit.</summary>
     public string? Branch { get; init; }
 

@@ -35,7 +35,8 @@ static class DiskPolicy
     /// <summary>With less space for new data, copies of volumes cache nothing.</summary>
     public const long CacheFloorBytes = 64 << 20;
 
-    const long ExhaustedBytes = 1 << 20;
+    /// <summary>With less room, ordinary writes fail.</summary>
+    public const long ExhaustedBytes = 1 << 20;
 
     /// <summary>The bytes that a use must leave free on a disk of this size.</summary>
     public static long ReserveOf(DiskUse use, long diskBytes)

@@ -70,7 +70,7 @@ static class AppBuildRoutes
     public static readonly AdminRoute<SecretsRequest, AppChangeView> SetSecrets = new(
         "POST apps/{app}/secrets", "Set several secrets with one rollout", BuildViewJson.Default, AppViewJson.Default)
     {
-        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
         Right = AdminRight.Deploy,
         RequestBytesMax = 128 << 10,
         RequiredFields = ["values"],
@@ -82,7 +82,7 @@ static class AppBuildRoutes
         BuildViewJson.Default, AppViewJson.Default)
     {
         Commands = "quil app access",
-        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
         IsLongRunning = true,
         Remark = "It adds a version with the files of the live one, and runs no release command.",
     };

@@ -28,7 +28,7 @@ static class AppProcessRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [Pool],
+        Parameters = [Pool, AppRoutes.DiscardFiles],
         RequestBytesMax = RequestBytesMax,
         RequiredFields = ["name", "process"],
         IsLongRunning = true,
@@ -40,7 +40,7 @@ static class AppProcessRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [AppRoutes.Detach, Pool],
+        Parameters = [AppRoutes.Detach, Pool, AppRoutes.DiscardFiles, AppRoutes.Project],
         Accepts = ["multipart/form-data"],
         IsLongRunning = true,
         Remark = "The first part, `build`, is the body of a check. An app with `site.folder` sends that folder next, "
@@ -72,7 +72,7 @@ static class AppProcessRoutes
         "POST apps/{app}/restart", "Replace the instances of a process app", AppViewJson.Default)
     {
         Commands = "quil app restart",
-        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
         IsLongRunning = true,
         Right = AdminRight.Deploy,
     };
@@ -81,7 +81,7 @@ static class AppProcessRoutes
         "POST apps/{app}/move", "Move a process app to another pool", AppViewJson.Default)
     {
         Commands = "quil app move",
-        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
         RequiredFields = ["pool"],
         IsLongRunning = true,
         Remark = "It is a rollout of the live version. If that fails, the app stays where it is.",
@@ -109,7 +109,7 @@ static class AppProcessRoutes
         "POST apps/{app}/scale", "Set the number of instances", AppViewJson.Default)
     {
         Commands = "quil app scale",
-        Parameters = [AppRoutes.App],
+        Parameters = [AppRoutes.App, AppRoutes.DiscardFiles],
         RequiredFields = ["counts"],
         IsLongRunning = true,
         Remark = "The response does not wait for new instances to become ready.",

@@ -18,6 +18,13 @@ static class AppRoutes
     public static readonly FlagParameter Detach = new(
         "detach", "For a process app, responds with `rollout` instead of waiting for the new instances.");
 
+    public static readonly FlagParameter DiscardFiles = new(
+        "discardFiles", "Required if the change discards files that a process app has outside its volumes.");
+
+    public static readonly RouteParameter Project = new(
+        "project", "A hash by which the client recognizes its project. The version keeps it.")
+    { IsRepeated = true };
+
     public static readonly RouteParameter Access = new(
         "access", "For a static site, replaces `http.public`. `kept` repeats the last choice, or else is private.")
     { Values = [SiteAccess.Public, SiteAccess.Private, SiteAccess.Kept] };
@@ -35,7 +42,7 @@ static class AppRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [Outbound, Access],
+        Parameters = [Outbound, Access, DiscardFiles, Project],
         Accepts = ["application/zip"],
         IsLongRunning = true,
         Remark = "The archive has `app.conf` at its root. The node does not run `build`.",
@@ -47,20 +54,20 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Delete = new(
         "DELETE apps/{app}", "Delete an app", AppViewJson.Default)
-    { Commands = "quil app rm", Parameters = [App, WithData], IsLongRunning = true };
+    { Commands = "quil app rm", Parameters = [App, WithData, DiscardFiles], IsLongRunning = true };
 
     public static readonly AdminRoute<AppChangeView> Rollback = new(
         "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)
     {
         Commands = "quil app rollback",
-        Parameters = [App, Version, Detach],
+        Parameters = [App, Version, Detach, DiscardFiles],
         IsLongRunning = true,
         Right = AdminRight.Deploy,
     };
 
     public static readonly AdminRoute<AppChangeView> Disable = new(
         "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
-    { Commands = "quil app disable", Parameters = [App], IsLongRunning = true };
+    { Commands = "quil app disable", Parameters = [App, DiscardFiles], IsLongRunning = true };
 
     public static readonly AdminRoute<AppChangeView> Enable = new(
         "POST apps/{app}/enable", "Resume a disabled app", AppViewJson.Default)
@@ -71,7 +78,7 @@ static class AppRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app secret set",
-        Parameters = [App, Secret, Detach],
+        Parameters = [App, Secret, Detach, DiscardFiles],
         Accepts = ["text/plain"],
         IsLongRunning = true,
     };
@@ -80,7 +87,7 @@ static class AppRoutes
         "DELETE apps/{app}/secrets/{name}", "Delete a secret", AppViewJson.Default)
     {
         Commands = "quil app secret rm",
-        Parameters = [App, Secret, Detach],
+        Parameters = [App, Secret, Detach, DiscardFiles],
         IsLongRunning = true,
         Right = AdminRight.Deploy,
     };

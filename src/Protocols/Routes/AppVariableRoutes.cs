@@ -18,7 +18,7 @@ static class AppVariableRoutes
         VariableViewJson.Default, AppViewJson.Default)
     {
         Commands = "quil app secret set",
-        Parameters = [AppRoutes.App, AppRoutes.Detach],
+        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
         RequestBytesMax = 512 << 10,
         IsLongRunning = true,
     };

@@ -29,7 +29,7 @@ static class HostRoutes
 
     public static readonly LinesRoute<DrainView> Drain = new(
         "POST hosts/{host}/drain", "Move a host's apps away, and stream the progress", ServerJson.Default)
-    { Commands = "quil host drain", Parameters = [Host] };
+    { Commands = "quil host drain", Parameters = [Host, AppRoutes.DiscardFiles] };
 
     public static readonly AdminRoute<DrainView> Resume = new(
         "POST hosts/{host}/resume", "Let a drained host run apps again", ServerJson.Default)

@@ -13,7 +13,7 @@ static class ServerRoutes
 
     public static readonly LinesRoute<DrainView> Drain = new(
         "POST servers/{server}/drain", "Move a member's apps away, and stream the progress", ServerJson.Default)
-    { Commands = "quil server drain", Parameters = [Server] };
+    { Commands = "quil server drain", Parameters = [Server, AppRoutes.DiscardFiles] };
 
     public static readonly AdminRoute<DrainView> Resume = new(
         "POST servers/{server}/resume", "Let a drained member run apps again", ServerJson.Default)

@@ -35,7 +35,7 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
         foreach (var mount in plan.Mounts.Where(one => one.Kind == MountKind.Volume))
         {
             using var image = Tree.Find(mount.Path);
-            new VolumeFiller(Volume, plan).Seed(mount.Source!, image,
+            new VolumeFiller(Volume, plan).Seed(mount, image, launch.Taken.GetValueOrDefault(mount.Path),
                 () => launch.RequireIntact(Path.GetRelativePath(_root.Location, image!.Location)));
         }
     }

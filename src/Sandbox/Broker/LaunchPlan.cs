@@ -31,6 +31,10 @@ sealed record LaunchPlan
     /// <summary>The <see cref="Changes"/> of a sandbox that has ended, which this one takes over.</summary>
     public string? EarlierChanges { get; init; }
 
+    /// <summary>By the path of a container's volume, the folder with what an earlier sandbox has written there.
+    /// </summary>
+    public Dictionary<string, string> Taken { get; init; } = [];
+
     /// <summary>The folder that gets the entries of the image's <c>/data</c> that it lacks.</summary>
     public string? SeededData { get; init; }
 

@@ -65,8 +65,11 @@ static class SandboxMounts
     {
         if (!Directory.Exists(plan.EarlierChanges))
             return false;
-        Directory.Delete(LaunchPlan.Changes);
-        Directory.Move(plan.EarlierChanges, LaunchPlan.Changes);
+        foreach (var name in (string[])[LaunchPlan.Changes, SandboxFolder.Data])
+        {
+            Directory.Delete(name);
+            Directory.Move(Path.Join(Path.GetDirectoryName(plan.EarlierChanges), name), name);
+        }
         return true;
     }
 

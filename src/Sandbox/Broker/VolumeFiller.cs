@@ -21,24 +21,40 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
 
     /// <summary>Gives an empty folder the image's files and owners.</summary>
     /// <param name="image">What the image has at the mount point, if anything.</param>
-    /// <param name="verify">Is called before anything is copied.</param>
-    public void Seed(string source, PinnedPath? image, Action verify)
+    /// <param name="taken">The folder with what an earlier sandbox has written there; null for none.</param>
+    /// <param name="verify">Is called before anything is copied from the image.</param>
+    public void Seed(ServiceMount mount, PinnedPath? image, string? taken, Action verify)
     {
+        var source = mount.Source!;
         using var target = volume.Ensure(source, _ofRoot);
         var seed = $"seed-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(source)))}";
         Complete(seed, target);
-        if (image is not { IsDirectory: true } || !target.IsDirectory || !IsEmpty(target))
+        if (!target.IsDirectory || !IsEmpty(target))
+        {
+            if (taken is not null)
+                throw new IOException(TakenFiles.Conflict(mount.Path));
             return;
-        if (IsEmpty(image))
+        }
+        var ships = image is { IsDirectory: true } && !IsEmpty(image);
+        if (!ships && taken is null)
         {
             // Another service may have been run to choose the owner.
-            if (target.Rights == _ofRoot)
+            if (image is { IsDirectory: true } && target.Rights == _ofRoot)
                 target.Rights = image.Rights;
             return;
         }
-        verify();
         using var staging = OpenStaging();
-        SystemTool.Run(["/bin/cp", "-aT", $"{image.Path}/.", $"{staging.Path}/{Staged}"]);
+        if (ships)
+        {
+            verify();
+            SystemTool.Run(["/bin/cp", "-aT", $"{image!.Path}/.", $"{staging.Path}/{Staged}"]);
+        }
+        if (taken is not null)
+        {
+            // A volume takes no device files, which is how an overlay marks deleted files.
+            SystemTool.Run(["/usr/bin/find", taken, "-type", "c", "-delete"]);
+            SystemTool.Run(["/bin/cp", "-aT", "--remove-destination", taken, $"{staging.Path}/{Staged}"]);
+        }
         staging.Move(Staged, staging, seed);
         Complete(seed, target);
     }

@@ -27,7 +27,8 @@ static class VolumePaths
                 throw Refuse(path, $"the sandbox already has {used}; choose another folder, such as /data");
             taken.Add(path);
         }
-        return [.. mounts.Select(mount => new VolumeSeed(mount, Cover(folder, mount.Path)))];
+        return [.. mounts.Select(mount => new VolumeSeed(mount, Cover(folder, mount.Path))
+        { Taken = TakenFiles.FolderAt(spec.TakenFiles, mount.Path) })];
     }
 
     static bool IsNormal(string path)

@@ -55,6 +55,11 @@ sealed class PreparedSandbox : IDisposable
                 Processors = spec.Limits.Processors,
                 StopSignal = spec.StopSignal,
                 EarlierChanges = spec.KeptFiles?.Folder,
+                Taken = (
+                    from mount in spec.Container?.Mounts ?? []
+                    let taken = TakenFiles.FolderAt(spec.TakenFiles, mount.Path)
+                    where mount.Kind == MountKind.Volume && taken is not null
+                    select (mount.Path, taken)).ToDictionary(),
                 SeededData = spec is { SeedsData: true, IsImage: true, DataFolder: { } data }
                     ? Path.GetFullPath(data) : null,
             };

@@ -84,8 +84,8 @@ sealed class SandboxedProcess : ISandboxedProcess
         return null;
     }
 
-    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync()
-        => Blocking.RunAsync(new WrittenFiles(Sandbox.Spec, Sandbox.Plan).Find);
+    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored)
+        => Blocking.RunAsync(new WrittenFiles(Sandbox.Spec, Sandbox.Plan, ignored).Find);
 
     public void DrainOutput() => _streams.Drain();
 
@@ -174,6 +174,7 @@ sealed class SandboxedProcess : ISandboxedProcess
             ? !Directory.Exists(earlier) : Started.IsCompletedSuccessfully;
         if (!hasFiles || Sandbox.Spec.KeptFiles is not { } kept)
             return;
+        kept.MountPoint = Sandbox.Spec.MountPoint;
         // With files above the limit, every further start would be killed too.
         _filesReleased = kept.HoldAsync(
             exit.Cause == ExitCause.DiskLimit ? null : Path.Join(Sandbox.Plan.Folder, LaunchPlan.Changes));
@@ -185,7 +186,8 @@ sealed class SandboxedProcess : ISandboxedProcess
         // Its successor needs the addresses in the hub.
         var closed = _relay?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         await _filesReleased;
-        if (Sandbox.Spec.OnDiscarded is { } report && await FindWrittenAsync() is [_, ..] written)
+        if (Sandbox.Spec.OnDiscarded is { } report
+            && await FindWrittenAsync(Sandbox.Spec.Unreported()) is [_, ..] written)
             report(written);
         await Blocking.RunAsync(Sandbox.Dispose);
         await closed;

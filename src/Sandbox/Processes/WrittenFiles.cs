@@ -2,7 +2,7 @@ namespace QuilActors.Sandbox;
 
 /// <summary>Finds the folders in which a sandbox has written data. Its volumes are mounts, which the node does not see
 /// here. It blocks, follows no link, and opens no file.</summary>
-sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
+sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan, IReadOnlyList<string> ignored)
 {
     const int EntriesMax = 20_000;
 
@@ -43,7 +43,7 @@ sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
             if (_entries++ >= EntriesMax || (folder.Shipped is [] && _found.ContainsKey(folder.Reported)))
                 return;
             var path = Path.Join(folder.Path, entry.Name);
-            if (DiscardedFiles.IsTemporary(path, entry is DirectoryInfo))
+            if (DiscardedFiles.IsTemporary(path, entry is DirectoryInfo) || IsIgnored(path))
                 continue;
             if (entry is DirectoryInfo inner)
             {
@@ -56,11 +56,14 @@ sealed class WrittenFiles(ProcessSpec spec, LaunchPlan plan)
         }
     }
 
+    bool IsIgnored(string path) => ignored.Contains(ProcessSpec.ImageRoot) || VolumeFolders.Covers(ignored, path);
+
     /// <summary>Without an overlay, and after a chmod, the changes include copies of shipped files.</summary>
     bool IsKept(Folder folder, FileInfo file)
         => (spec.DataFolder is not null && folder.Path == ProcessSpec.DataPath && DatabaseFiles.Contains(file.Name))
             || folder.Shipped.Any(layer => new FileInfo(Path.Join(layer, file.Name)) is { Exists: true } shipped
-                && (shipped.Length, shipped.LastWriteTimeUtc) == (file.Length, file.LastWriteTimeUtc));
+                && ((shipped.Length, shipped.LastWriteTimeUtc) == (file.Length, file.LastWriteTimeUtc)
+                    || DiscardedFiles.IsSetting(Path.Join(folder.Path, file.Name))));
 
     /// <param name="Path">In the sandbox.</param>
     /// <param name="Reported">The outermost folder around it that the app has created, or else itself.</param>

@@ -69,7 +69,7 @@ public sealed class ProcessDeployerTests
     {
         var parts = new Queue<UploadPart>(upload is null ? [] : [new(Archive.Sha256, new MemoryStream(upload))]);
         var manifest = await rig.Processes.ResolveAsync(build, _ => Task.FromResult(true), default);
-        await rig.Processes.DeployAsync(IAppObjects.Root, manifest, pool: null,
+        await rig.Processes.DeployAsync(IAppObjects.Root, manifest, new(),
             () => Task.FromResult(parts.TryDequeue(out var part) ? part : null), default);
     }
 }

@@ -32,7 +32,8 @@ public sealed class WrittenFilesTests
             }, TestArchive.Tar("web/index=1", "lib/code=2"));
             await app.ExpectAsync("ready");
 
-            Assert.Equal(expected, await app.Process.FindWrittenAsync());
+            Assert.Equal(expected, await app.Process.FindWrittenAsync([]));
+            Assert.Equal([expected[2]], await app.Process.FindWrittenAsync(["/app/notes.db", "/app/web/uploads/2026"]));
             app.Process.Kill();
             Assert.Equal(expected, await discarded.Task.WaitAsync(Hang.Limit));
         }
@@ -46,10 +47,9 @@ public sealed class WrittenFilesTests
             Volumes = ["/srv", "/tmp", "/var/lib/notes"],
         };
         var warnings = DiscardedFiles.Warnings(
-            new() { Image = image, Volumes = ["/srv"] }, [new("/app", "/app/a"), new("/srv/b", "/srv/b/c")]);
+            new() { Image = image, Volumes = ["/srv"] }, [new("/app", "/app/a")]);
         Assert.Collection(warnings,
             text => Assert.Contains("""to /data and set `volume = ["/srv", "/var/lib/notes", "/data"]`""", text),
-            text => Assert.EndsWith("starts without them", text),
             text => Assert.Contains("VOLUME /var/lib/notes", text));
     }
 }

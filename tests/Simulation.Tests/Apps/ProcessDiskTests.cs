@@ -26,6 +26,20 @@ public sealed class ProcessDiskTests : ProcessTest
     }
 
     [Fact]
+    public void An_app_with_files_outside_its_volumes_does_not_sleep()
+    {
+        RollOut(Deploy(Web with { Idle = TimeSpan.FromSeconds(5), Scratch = ["/app/var"] }));
+        var process = Find("serve");
+        process.Written.AddRange(new("/app/uploads", "/app/uploads/a"), new("/app/var", "/app/var/b"));
+
+        Net.Run(20);
+        Assert.True(process.IsRunning);
+        process.Written.RemoveAt(0);
+        Net.Run(10);
+        Assert.False(process.IsRunning);
+    }
+
+    [Fact]
     public void A_primary_moves_to_the_member_with_room_and_settles_if_there_is_none()
     {
         RollOut(Deploy(Web with { HasDatabase = true }));

@@ -36,6 +36,23 @@ public sealed class VolumeReplicationTests : ProcessTest
     DatabaseStore Store => new(Net.Os(Via), new SimAppObjects(() => Net.Os(Via)), default);
 
     [Fact]
+    public void A_primary_at_its_reserve_hands_over_once_even_if_all_disks_are_there()
+    {
+        Start(WithVolume);
+        var standby = Standby;
+
+        Volumes.SpareBytes[Primary.Node] = 0;
+        Net.Run(15);
+        Assert.Equal((standby, "a b"), (Primary.Node, Write("b").Text));
+
+        foreach (var node in World.Nodes)
+            Volumes.SpareBytes[node] = 0;
+        Net.Run(180);
+        Assert.InRange(Processes.Started.Count, 2, 3);
+        Assert.Equal("a b", Get(Via).Text);
+    }
+
+    [Fact]
     public void Restarts_deploys_and_sleep_need_no_restore_and_workers_share_the_files()
     {
         Start(WithVolume);

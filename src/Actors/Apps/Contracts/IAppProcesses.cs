@@ -49,7 +49,8 @@ interface IAppProcesses
     Task<IReadOnlyList<InstanceInfo>> ListAsync(DeployedApp app);
 
     /// <summary>The data that the running instances would lose, from the members that answer.</summary>
-    Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(DeployedApp app);
+    /// <param name="ignored">Paths that do not count; null for the app's <see cref="AppProcess.Scratch"/>.</param>
+    Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(DeployedApp app, IReadOnlyList<string>? ignored = null);
 
     /// <summary>Runs a command in a new sandbox of the live version, which is on the primary if there is a database.
     /// </summary>

@@ -118,13 +118,15 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
             return new() { Services = stack?.Restart(request.Service!) == true ? services : null };
         var own = await MeasureAsync(_instance.Link?.Process, request) with { Services = services };
         return request.FindsWritten && stack is not null
-            ? own with { Written = [.. own.Written ?? [], .. await stack.FindWrittenAsync()] } : own;
+            ? own with { Written = [.. own.Written ?? [], .. await stack.FindWrittenAsync(request.Ignored ?? [])] }
+            : own;
     }
 
     static async Task<InstanceResponse> MeasureAsync(ISandboxedProcess? process, InstanceRequest request) => new()
     {
         Usage = process?.Usage,
-        Written = request.FindsWritten && process is not null ? await process.FindWrittenAsync() : null,
+        Written = request.FindsWritten && process is not null
+            ? await process.FindWrittenAsync(request.Ignored ?? []) : null,
     };
 
     /// <summary>Answer: <see cref="PeerResponse"/> or <see cref="NotRunning"/>.</summary>

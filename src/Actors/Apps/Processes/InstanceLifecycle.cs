@@ -156,6 +156,13 @@ sealed class InstanceLifecycle(
             await _changes.UntilAsync(() => IsStopping, RetryPause);
             return;
         }
+        if (failure.Code == InstanceRun.Finished)
+        {
+            scope.Log(_app!, $"[{instance.Name}] has finished, and runs again with the next deploy or restart");
+            instance.Status = new(InstanceState.Ready) { Restarts = instance.Status.Restarts, IsFinished = true };
+            await _changes.UntilAsync(() => IsStopping);
+            return;
+        }
         var error = _backoff.OnFailure($"{failure.Code}: {failure.Message}");
         var next = instance.IsCandidate || IsStopping ? "" : $"; restarting in {_backoff.Pause.TotalSeconds} s";
         RecordFailure(error + next);

@@ -10,11 +10,20 @@ sealed class InstanceRun(
     InstanceScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database, InstanceStack stack,
     InstanceBackoff backoff)
 {
+    /// <summary>The code with which the run of a task ends that has succeeded.</summary>
+    public const string Finished = "Finished";
+
+    /// <summary>Caches give up their space meanwhile.</summary>
+    const int PollsAtReserveMax = 3;
+
     static readonly TimeSpan PortPollMin = TimeSpan.FromMilliseconds(5), RetryPause = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan IdlePoll = TimeSpan.FromMilliseconds(500), DiskPoll = TimeSpan.FromSeconds(2);
 
-    /// <summary>Without a health check, a process must run for this long to show that it works.</summary>
-    static readonly TimeSpan Probation = TimeSpan.FromSeconds(2);
+    /// <summary>A process that is asked nothing must run for this long to show that it works.</summary>
+    static readonly TimeSpan TrialTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>A web process that answers with errors for this long fails its rollout.</summary>
+    static readonly TimeSpan ErrorMax = TimeSpan.FromSeconds(10);
 
     readonly AppProcess _settings = app.Manifest.Process!;
     readonly ChangeSignal _changes = instance.App.Changes;
@@ -24,9 +33,15 @@ sealed class InstanceRun(
 
     SandboxRun? _sandbox;
 
+    /// <summary>Only its first process fills the volume.</summary>
+    bool _hasStarted;
+
     /// <summary>Null unless the image's HEALTHCHECK applies.</summary>
     HealthMonitor? _health;
     bool _wasDiskFull = scope.Ports.Processes!.Value.IsDiskFull();
+
+    /// <summary>Null if it has been there since its start.</summary>
+    int? _pollsAtReserve = instance.Assigned.Generation.HasVolume && !IsAtReserve(scope) ? 0 : null;
 
     TimeSpan Now => _changes.Now;
 
@@ -46,6 +61,8 @@ sealed class InstanceRun(
     {
         if (!await UntilAsync(database.TryTakeSlot, instance.Assigned.IsOneOff ? ProcessRules.StartMax : null))
             throw new Refusal(Refusal.Unavailable, "no instance has opened the database; use --exclusive");
+        await UntilAsync(() => !instance.App.Stopped.IsPendingFor(instance.Assigned));
+        instance.Files = instance.App.Stopped.TakeFor(instance.Assigned) ?? instance.Files;
         instance.Enter(runsRelease ? InstanceState.Releasing : InstanceState.Starting);
         await stack.ClaimAsync();
         await database.OpenAsync(startDatabase);
@@ -100,7 +117,7 @@ sealed class InstanceRun(
     {
         var (began, isWeb) = (Now, instance.Assigned.IsWeb);
         var link = await StartAsync(instance.Name, InstanceSpecs.CommandOf(_settings, instance.Assigned.Type));
-        await (isWeb ? AwaitCheckAsync(link, path: null, began) : PauseAsync(Probation));
+        await (isWeb ? AwaitCheckAsync(link, path: null, began) : PauseAsync(TrialTime));
         // A candidate's changes must stay out of the log until the switch.
         var isLive = IsLive();
         if (isLive)
@@ -109,6 +126,8 @@ sealed class InstanceRun(
             await AwaitCheckAsync(link, health, began);
         else if (isWeb)
             await AwaitImageCheckAsync(link);
+        if (isWeb && !isLive && _settings is { MustAnswer: true, Health: null })
+            await AwaitAnswerAsync(link);
         Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
         instance.Enter(InstanceState.Ready);
         if (!isLive)
@@ -129,7 +148,7 @@ sealed class InstanceRun(
         }
         else
         {
-            await services.AwaitStartAsync(Probation);
+            await services.AwaitStartAsync(TrialTime);
             Log(instance.Name, $"version {app.Version} is ready after {(Now - began).TotalSeconds:0.0} s");
             _note = services.Error;
             await services.RecordCompletedAsync();
@@ -150,6 +169,7 @@ sealed class InstanceRun(
         ThrowIfInterrupted();
         var spec = stack.SpecInService(command) ?? await SpecOfAsync(name, command);
         var gate = stack.Gate;
+        _hasStarted = true;
         _sandbox = await SandboxRun.StartAsync(
             scope.Ports.Processes!.Value, spec with { Console = instance.Console?.Open(gate) }, _settings.Port, gate,
             _changes, instance.Output, line => Log(name, line));
@@ -164,6 +184,9 @@ sealed class InstanceRun(
             DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
             SeedsData = instance.Assigned.OwnsLog,
             Volume = database.Session?.Volume is { } volume ? MountsOf(volume) : null,
+            KeptFiles = instance.Assigned.IsOneOff ? null : instance.Files,
+            TakenFiles = _hasStarted ? null : instance.FilesToTake,
+            Unreported = instance.App.UnreportedPaths,
             OnDiscarded = folders => Log(name, DiscardedFiles.Report(folders)),
         };
         var ports = scope.Ports.Processes!.Value;
@@ -213,15 +236,22 @@ sealed class InstanceRun(
         }
     }
 
+    async Task AwaitAnswerAsync(IInstanceLink link)
+    {
+        var answer = new FirstAnswer(instance.Name, _changes, ListenMax, ErrorMax);
+        while (!await answer.TryAsync(link, Host))
+            await PauseAsync(RetryPause);
+    }
+
     /// <summary>Returns once its generation is live.</summary>
     async Task SwitchAsync()
     {
         var caller = instance.Caller with { Status = instance.Status };
         var call = ProcessCalls.Switch(caller, await database.StageAsync(), _note);
         // Servers such as Gunicorn listen before they load the app, and exit if that fails.
-        if (_settings is { Health: null, HasOwnCode: true } && instance.Plan?.Live is { } live
+        if (_settings is { Health: null, MustAnswer: not true, HasOwnCode: true } && instance.Plan?.Live is { } live
             && live.Version != app.Version)
-            await PauseAsync(Probation);
+            await PauseAsync(TrialTime);
         while (true)
         {
             await WhileRunningAsync(
@@ -253,6 +283,10 @@ sealed class InstanceRun(
             }
             if (instance.Endpoint is not { } endpoint)
                 continue;
+            // Sleep would discard the files.
+            if (!instance.Status.IsIdle && endpoint.IdleTime >= _settings.Idle
+                && await link.Process.FindWrittenAsync(_settings.Scratch ?? []) is [_, ..])
+                endpoint.Renew(app.Version);
             instance.Status = instance.Status with { IsIdle = endpoint.IdleTime >= _settings.Idle };
             if (Now - checkedAt < ProcessRules.HealthInterval)
                 continue;
@@ -264,7 +298,8 @@ sealed class InstanceRun(
     }
 
     /// <summary>A commit that the disk refuses leaves nothing to replicate, so only the free space shows it. An
-    /// instance that started on a full disk had nowhere else to go, and keeps serving reads.</summary>
+    /// instance that started on a full disk had nowhere else to go, and keeps serving reads. A volume refuses writes
+    /// earlier, at the disk's reserve, and then goes to its standby.</summary>
     void ThrowIfDiskFilled()
     {
         if (!instance.Assigned.OwnsLog || !scope.HasOtherMachines)
@@ -273,7 +308,12 @@ sealed class InstanceRun(
         if (isFull && !_wasDiskFull)
             throw DatabaseException.DiskFull();
         _wasDiskFull = isFull;
+        _pollsAtReserve = !IsAtReserve(scope) ? 0 : _pollsAtReserve + 1;
+        if (_pollsAtReserve >= PollsAtReserveMax && instance.Plan?.Standby?.IsReady == true)
+            throw DatabaseException.DiskFull();
     }
+
+    static bool IsAtReserve(InstanceScope scope) => scope.Ports.Databases?.IsAtReserve == true;
 
     /// <summary>Drains, terminates and finally kills the current process, if there is one.</summary>
     async Task StopAsync()
@@ -281,6 +321,13 @@ sealed class InstanceRun(
         var sandbox = _sandbox;
         if (sandbox is null && instance.Endpoint is null)
             return;
+        var mayResume = sandbox is not null && instance is { Goal: InstanceGoal.Stop, App.IsNodeStopping: false }
+            && !instance.Assigned.IsOneOff && FileLoss.MayResume(instance.Plan, instance.Assigned);
+        if (mayResume)
+            instance.App.Stopped.Add(instance.Assigned, instance.Files, sandbox!.Link.Process.Exited);
+        else
+            instance.Files.Discard();
+        instance.Files = new();
         try
         {
             // After an exit, responses may still be on their way to the clients.
@@ -288,8 +335,10 @@ sealed class InstanceRun(
             if (instance.Endpoint is { } endpoint && !database.IsLost)
                 await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping);
             database.Unshare();
+            var grace = instance.App.IsNodeStopping ? ProcessRules.TerminateMax
+                : _settings.StopTime ?? ProcessRules.DefaultStopTime;
             if (sandbox is not null)
-                await sandbox.TerminateAsync(ProcessRules.TerminateMax, () => database.IsLost);
+                await sandbox.TerminateAsync(grace, () => database.IsLost);
         }
         finally
         {
@@ -303,8 +352,14 @@ sealed class InstanceRun(
 
     /// <summary>Like <see cref="UntilAsync"/>, but an exit of the process is a failure.</summary>
     Task<bool> WhileRunningAsync(Func<bool> condition, TimeSpan? timeout = null) => UntilAsync(
-        () => Exit is { } exit ? throw new Refusal($"{exit.Cause}", $"{instance.Name} {exit.Message}") : condition(),
-        timeout);
+        () => Exit is { } exit ? throw EndOf(exit) : condition(), timeout);
+
+    Refusal EndOf(ProcessExit exit)
+    {
+        var isTask = exit.IsSuccess && instance is { IsCandidate: false, Assigned.IsMain: false }
+            && !WorkerTypes.IsWorker(instance.Assigned.Type);
+        return new(isTask ? Finished : $"{exit.Cause}", $"{instance.Name} {exit.Message}");
+    }
 
     Task<bool> UntilAsync(Func<bool> condition, TimeSpan? timeout = null) => _changes.UntilAsync(() =>
     {

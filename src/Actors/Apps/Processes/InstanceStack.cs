@@ -74,7 +74,7 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
             Url = scope.Ports.UrlOf(app.Name),
         };
         Running ??= instance.App.Stack = new(instance.App, session.Volume!, RandomText(), password) { Specs = specs };
-        Running.Specs = specs;
+        (Running.Specs, Running.TakenFiles) = (specs, instance.FilesToTake);
         Running.OpenGate(session.Gate);
         if (CommandService is { } target)
         {

@@ -30,6 +30,8 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
 
     public VolumeSlot Volume { get; } = new(serial, changes);
 
+    public StoppedFiles Stopped { get; } = new();
+
     /// <summary>Null unless this node runs the app's services.</summary>
     public RunningStack? Stack { get => field is { IsGone: false } stack ? stack : null; set; }
 
@@ -48,7 +50,14 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
     public void Add(LocalInstance instance) => ImmutableInterlocked.Update(ref _instances, all => all.Add(instance));
 
     public void Remove(LocalInstance instance)
-        => ImmutableInterlocked.Update(ref _instances, all => all.Remove(instance));
+    {
+        ImmutableInterlocked.Update(ref _instances, all => all.Remove(instance));
+        instance.Files.Discard();
+    }
+
+    /// <summary>The paths whose files are not reported as lost when a sandbox ends.</summary>
+    public IReadOnlyList<string> UnreportedPaths()
+        => Current?.Manifest.Process is { } process ? [.. process.Scratch ?? [], .. ImageStack.VolumesOf(process)] : [];
 
     public uint NextTurn() => Interlocked.Increment(ref _turn);
 

@@ -32,6 +32,9 @@ sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Acti
 
     public bool IsCandidate => Plan?.IsCandidate(assigned) == true;
 
+    /// <summary>The files with which the new folders of its volume start; null for none.</summary>
+    public KeptFiles? FilesToTake => IsCandidate ? app.Stopped.Of(Plan?.Rollout?.TakesFiles?.Instance) : null;
+
     public bool IsAdmitted { get; set; }
 
     public InstanceStatus Status
@@ -58,9 +61,13 @@ sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Acti
     /// <summary>The latest failure of a database session that it opened.</summary>
     public DatabaseLost? Lost { get; set; }
 
+    /// <summary>Those of its present or next process.</summary>
+    public KeptFiles Files { get; set; } = new();
+
     public RecentOutput Output { get; } = new();
 
-    public void Enter(InstanceState state) => Status = Status with { State = state, IsIdle = false };
+    public void Enter(InstanceState state)
+        => Status = Status with { State = state, IsIdle = false, IsFinished = false };
 
     /// <summary>What a stopping node reports instead of <see cref="Status"/>. Null leaves the instance assigned.
     /// </summary>

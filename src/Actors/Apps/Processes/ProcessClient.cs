@@ -18,14 +18,23 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
             .ThenBy(one => one.Number).ToList() ?? []
         select DescribeAsync(app, instance));
 
-    public async Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(DeployedApp app)
+    public async Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(
+        DeployedApp app, IReadOnlyList<string>? ignored = null)
     {
-        var responses = await Task.WhenAll(
+        var found = await Task.WhenAll(
             from instance in app.Plan?.Instances ?? []
-            where instance is { IsOneOff: false, Member: { } member } && members.IsConnected(member)
-            let request = new InstanceRequest(instance.Id, InstanceOperation.Measure) { FindsWritten = true }
-            select AskAsync(app, instance.Member!.Value, request, SearchMax));
-        return [.. responses.SelectMany(one => one?.Written ?? [])];
+            where instance is { IsOneOff: false, Goal: InstanceGoal.Run, Member: { } member }
+                && instance.Generation == app.Plan!.Live && members.IsConnected(member)
+            select FindAsync(instance));
+        return [.. found.SelectMany(static folders => folders)];
+
+        async Task<IEnumerable<WrittenFolder>> FindAsync(AppInstance instance)
+        {
+            var request = new InstanceRequest(instance.Id, InstanceOperation.Measure)
+            { FindsWritten = true, Ignored = ignored ?? app.Manifest.Process?.Scratch };
+            var response = await AskAsync(app, instance.Member!.Value, request, SearchMax);
+            return (response?.Written ?? []).Select(folder => folder with { Instance = instance.Id });
+        }
     }
 
     public async Task<ProcessExit> RunAsync(

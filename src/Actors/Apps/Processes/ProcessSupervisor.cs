@@ -60,6 +60,7 @@ sealed class ProcessSupervisor : Keeper, IInspectable
     protected override void PostStop()
     {
         _app.Volume.Close();
+        _app.Stopped.Review(plan: null);
         base.PostStop();
     }
 
@@ -71,6 +72,7 @@ sealed class ProcessSupervisor : Keeper, IInspectable
     void Update()
     {
         var plan = _app.Current?.Plan ?? new();
+        _app.Stopped.Review(plan);
         // A command before the first start has a generation of its own.
         Generation?[] all = [plan.Live, plan.Rollout?.Generation, plan.Primary()?.Generation];
         if (_volume is null && _scope.Ports.Databases?.Volumes is not null

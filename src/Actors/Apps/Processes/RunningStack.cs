@@ -33,6 +33,9 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     public WebEndpoint? Endpoint => _services.FirstOrDefault(service => service.WebPort != 0)
         is { IsStopping: false, Endpoint: { IsOpen: true } open } ? open : null;
 
+    /// <summary>For the first start of the app's own image; see <see cref="ProcessSpec.TakenFiles"/>.</summary>
+    public KeptFiles? TakenFiles { get; set; }
+
     public bool IsParked => _isParked;
 
     /// <summary>Whether its services have run on between two sessions of the volume.</summary>
@@ -152,12 +155,12 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         _services.Where(one => one is { IsStopping: true, IsActive: true }).Select(one => one.Settings));
 
     /// <summary>The data that the running services have outside their volumes.</summary>
-    public async Task<IEnumerable<WrittenFolder>> FindWrittenAsync()
+    public async Task<IEnumerable<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored)
     {
         return (await Task.WhenAll(_services.Select(FindAsync))).SelectMany(folders => folders);
 
-        static async Task<IEnumerable<WrittenFolder>> FindAsync(LocalService service) => service.Link is { } link
-            ? (await link.Process.FindWrittenAsync()).Select(one => one with { Service = service.Name }) : [];
+        async Task<IEnumerable<WrittenFolder>> FindAsync(LocalService service) => service.Link is { } link
+            ? (await link.Process.FindWrittenAsync(ignored)).Select(one => one with { Service = service.Name }) : [];
     }
 
     /// <summary>Shuts the gate, and kills what still runs.</summary>

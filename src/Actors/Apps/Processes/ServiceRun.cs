@@ -91,10 +91,15 @@ sealed class ServiceRun(InstanceScope scope, RunningStack stack, LocalService se
         var spec = stack.Place(service.Spec, service.Name) with
         {
             KeptFiles = service.Files,
+            TakenFiles = _settings.IsApp ? stack.TakenFiles : null,
+            Unreported = () => stack.Specs.App.Manifest.Process!.Scratch ?? [],
             OnDiscarded = folders => Log(DiscardedFiles.Report(folders, "only a volume")),
         };
-        return await SandboxRun.StartAsync(
+        var sandbox = await SandboxRun.StartAsync(
             ports, spec, service.WebPort, stack.PassGateAsync, changes, service.Output, Log);
+        if (spec.TakenFiles is not null)
+            stack.TakenFiles = null;
+        return sandbox;
     }
 
     async Task WatchAsync(SandboxRun sandbox)

@@ -32,6 +32,8 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
     public async Task AwaitStartAsync(TimeSpan probation)
     {
         TimeSpan? listenBy = null;
+        var answer = stack.Specs.App.Manifest.Process is { MustAnswer: true, Health: null }
+            ? new FirstAnswer($"{_web}", instance.App.Changes, StackStart.ListenMax, StackStart.TroubleMax) : null;
         while (true)
         {
             while (!await until(() => HasStarted, Poll))
@@ -48,7 +50,9 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
                 throw Failure(_web!.Service, new("NotListening", $"{_web} did not answer within "
                     + $"{StackStart.ListenMax.TotalMinutes} minutes: {problem}; it must listen on all addresses"));
             }
-            if (!await until(() => !HasStarted, problem is null ? probation : PortPoll) && problem is null)
+            if (problem is null && !await AnswersAsync(answer))
+                await until(() => !HasStarted, Poll);
+            else if (!await until(() => !HasStarted, problem is null ? probation : PortPoll) && problem is null)
                 return;
         }
     }
@@ -102,6 +106,19 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
         if (Web is { Endpoint: null, Link: { } link } web && await ProbeAsync(link) is null)
             web.Endpoint = new(link, stack.Specs.App.Version, instance.App.Changes);
         return Web?.Endpoint;
+    }
+
+    async Task<bool> AnswersAsync(FirstAnswer? answer)
+    {
+        try
+        {
+            return answer is null || Web is null
+                || (WebLink is { } link && await answer.TryAsync(link, stack.Specs.App.Manifest.Http.MainHost()));
+        }
+        catch (Refusal silent)
+        {
+            throw Failure(_web!.Service, silent);
+        }
     }
 
     async Task<string?> ProbeAsync(IInstanceLink? link)

@@ -37,7 +37,8 @@ sealed class MemberRequests(HostRuntime host, OwnReport own) : IMemberRequests
     MemberReport Report()
     {
         var warnings = host.Apps.FailedServices.Select(static one => one.Problem).Concat(own.Warnings);
-        if (host.Ports.Processes is { IsValueCreated: true } processes && processes.Value.IsDiskFull())
+        if (host.Ports.Databases?.IsAtReserve == true
+            || (host.Ports.Processes is { IsValueCreated: true } processes && processes.Value.IsDiskFull()))
             warnings = warnings.Prepend("the disk is full, so free some space; `quil host ls` shows how much is left");
         return own.Build() with { Warnings = [.. warnings.Take(OwnReport.WarningsMax)] };
     }

@@ -165,8 +165,6 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
             return;
         shell.Say($"no installed SDK fits {SdkChoice}, so a later one may build the project for its own framework");
         sdk["rollForward"] = "latestMajor";
-        // It may be a link to a file of the developer.
-        File.Delete(source.PathOf(SdkChoice));
-        await File.WriteAllTextAsync(source.PathOf(SdkChoice), choice.ToJsonString(), cancel);
+        source.Replace(SdkChoice, choice.ToJsonString());
     }
 }

@@ -32,9 +32,10 @@ sealed class AppDeployer(
 
     /// <param name="outbound">An <see cref="OutboundChoice"/>; null keeps the live one.</param>
     /// <param name="access">One of <see cref="SiteAccess"/>; null if app.conf decides.</param>
+    /// <param name="review">Gives the options for the manifest, or refuses it.</param>
     public Task<AppUpdate> DeployAsync(
-        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel, string? access = null)
-        => GuardAsync(async () =>
+        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel, string? access = null,
+        Func<AppManifest, Task<DeployOptions>>? review = null) => GuardAsync(async () =>
     {
         using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
         var conf = archive.ReadConf() ?? throw new Refusal(Refusal.Invalid,
@@ -48,7 +49,7 @@ sealed class AppDeployer(
             var records = await services.LevelAsync(cancel) >= ChainLevel.Integrity;
             manifest = SiteAccess.Apply(access, live, manifest, records);
         }
-        return await DeployAsync(user, manifest, archive, new(), cancel);
+        return await DeployAsync(user, manifest, archive, review is null ? new() : await review(manifest), cancel);
     });
 
     /// <param name="archive">The source of the manifest's files; null if it keeps those of the live version.</param>
@@ -100,6 +101,8 @@ sealed class AppDeployer(
             await services.RequireLevelAsync(ChainLevel.Integrity, OutboundChoice.Feature, cancel);
         if (manifest.Process is { IsImageOfWorkers: true })
             await services.RequireLevelAsync(ChainLevel.Integrity, AppProcess.ImageOfWorkers, cancel);
+        if (ProcessRules.NewSettingOf(manifest) is { } setting)
+            await services.RequireLevelAsync(ChainLevel.Defaults, setting, cancel);
         if (options.Pool is { } pool && PoolNames.Parse(pool) is not null)
             await services.RequireLevelAsync(HostRows.Level, AppPools.Feature, cancel);
         if (user.Build is { } claim)
@@ -118,7 +121,9 @@ sealed class AppDeployer(
     }
 
     /// <param name="version">Null for the one that the live version replaced.</param>
-    public Task<AppUpdate> RollbackAsync(Signer user, string name, int? version, CancellationToken cancel)
+    /// <param name="review">May refuse that version's manifest.</param>
+    public Task<AppUpdate> RollbackAsync(
+        Signer user, string name, int? version, CancellationToken cancel, Func<AppManifest, Task>? review = null)
         => GuardAsync(async () =>
         {
             var now = AppCalls.ReadDescription(await services.AskAsync(AppCalls.Describe(name), cancel));
@@ -126,6 +131,7 @@ sealed class AppDeployer(
             var number = version ?? VersionRetention.RollbackTarget(now.App, now.Versions);
             var target = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name, number), cancel));
             DeployTokenRules.Check(user.OnlyApp, now.Manifest, target.Manifest);
+            await (review?.Invoke(target.Manifest) ?? Task.CompletedTask);
             var missing = await _buckets.CheckAsync(user, target.Manifest, cancel);
             // The secrets may have changed since this version ran.
             await CheckCodeAsync(target.Program, null, cancel);

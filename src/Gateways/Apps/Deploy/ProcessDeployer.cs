@@ -72,7 +72,8 @@ sealed class ProcessDeployer(
 
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
     public async Task<AppUpdate> DeployAsync(
-        Signer user, AppManifest manifest, string? pool, Func<Task<UploadPart?>> next, CancellationToken cancel)
+        Signer user, AppManifest manifest, DeployOptions options, Func<Task<UploadPart?>> next,
+        CancellationToken cancel)
     {
         if (user.OnlyApp is not null && manifest.Process is { Stack: { Choices: { } sent } stack } process)
         {
@@ -83,7 +84,7 @@ sealed class ProcessDeployer(
             : await next() is { Name: AppProcessRoutes.SitePart } zip
                 ? await AppArchive.ReadAsync(zip.Content, tempFolder, cancel)
                 : throw Input.Wrong("the second part", "the zip file `site`, because the app has site.folder");
-        return await deployer.DeployAsync(user, manifest, site, new() { Pool = pool }, StoreArchivesAsync, cancel);
+        return await deployer.DeployAsync(user, manifest, site, options, StoreArchivesAsync, cancel);
 
         async Task StoreArchivesAsync()
         {

@@ -45,11 +45,25 @@ sealed class InstanceLink : IInstanceLink
         {
             await using var socket = await ConnectAsync(_port, cancel);
             return socket is null ? $"nothing listens on port {_port}"
-                : path is null ? null : await GetAsync(socket, path, host ?? $"localhost:{_port}", cancel);
+                : path is not null && await SendAsync(socket, HttpMethod.Get, path, host, cancel)
+                    is (< 200 or >= 300) and var status ? $"GET {path} returned {status}" : null;
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
         {
             return $"{(path is null ? $"connecting to port {_port}" : $"GET {path}")} failed: {e.Message}";
+        }
+    }
+
+    public async Task<int?> AskStatusAsync(string? host, CancellationToken cancel)
+    {
+        try
+        {
+            await using var socket = await ConnectAsync(_port, cancel);
+            return socket is null ? null : await SendAsync(socket, HttpMethod.Head, "/", host, cancel);
+        }
+        catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
+        {
+            return null;
         }
     }
 
@@ -80,10 +94,11 @@ sealed class InstanceLink : IInstanceLink
         }
     }
 
-    async Task<string?> GetAsync(Stream socket, string path, string host, CancellationToken cancel)
+    /// <returns>The status of the response.</returns>
+    async Task<int> SendAsync(Stream socket, HttpMethod method, string path, string? host, CancellationToken cancel)
     {
         using var connection = new Http1Connection(socket, reuse: static _ => { }, _time);
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{host}{path}");
+        using var request = new HttpRequestMessage(method, $"http://{host ?? $"localhost:{_port}"}{path}");
         request.Headers.ConnectionClose = true;
         // An app that forces HTTPS would otherwise redirect.
         request.Headers.Add(ProxyHeaders.Proto, "https");
@@ -93,7 +108,7 @@ sealed class InstanceLink : IInstanceLink
         using var limit = new CancellationTokenSource(IdleMax, _time);
         await response.Content.CopyToAsync(Stream.Null, limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return response.IsSuccessStatusCode ? null : $"GET {path} returned {(int)response.StatusCode}";
+        return (int)response.StatusCode;
     }
 
     async Task ServeAwsAsync(ServeAws aws, Func<Stream, Stream> gated, CancellationToken stop)

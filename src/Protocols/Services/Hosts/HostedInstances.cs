@@ -72,6 +72,7 @@ sealed class HostedInstances(TableTransaction tx, HostRow host)
             Error = Bound(error),
             IsIdle = claimed.IsIdle,
             IsServing = claimed.IsServing,
+            IsFinished = claimed.IsFinished,
             IsLastResort = claimed.IsLastResort,
         };
     }

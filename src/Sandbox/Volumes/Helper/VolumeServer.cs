@@ -191,6 +191,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
     string[] Seed(SeedRequest request)
     {
         var seeders = request.Seeds.Select(seed => new VolumeSeeder(Tree, seed)).ToList();
+        seeders.ForEach(static seeder => seeder.RequireNoConflict());
         foreach (var seeder in seeders.Where(static one => one.IsNeeded))
         {
             if (seeder.ChangesCachedFolder && !request.KeepsMount)

@@ -1,15 +1,29 @@
+using QuilActors.Crypto.Linux;
+
 namespace QuilActors.Sandbox.Volumes;
 
 /// <summary>A mount, and the folders of the unpacked archives that it covers, the lowest first.</summary>
-sealed record VolumeSeed(VolumeMount Mount, string[] Sources);
+sealed record VolumeSeed(VolumeMount Mount, string[] Sources)
+{
+    /// <summary>The folder with what an earlier sandbox has written there, which covers the others.</summary>
+    public string? Taken { get; init; }
+}
 
 /// <summary>Gives a new folder of a volume the files that the app ships at its path. It overwrites nothing.</summary>
 sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
 {
     readonly string[] _names = VolumeTree.Split(ByteNames.FromText(seed.Mount.Folder));
-    readonly Shipped _top = new([.. seed.Sources.Select(static path => new DirectoryInfo(path))]);
+    readonly Shipped _top = new(
+        [.. seed.Sources.Append(seed.Taken).OfType<string>().Select(static path => new DirectoryInfo(path))]);
 
     public bool IsNeeded => tree.Find(_names) is not { IsDirectory: true, Attributes.IsPlaceholder: false };
+
+    /// <exception cref="Refusal">The folder exists, and so cannot take the files that it should.</exception>
+    public void RequireNoConflict()
+    {
+        if (seed.Taken is not null && !IsNeeded && OperatingSystem.IsLinux())
+            throw new Refusal(Refusal.Invalid, TakenFiles.Conflict(seed.Mount.Path));
+    }
 
     /// <summary>The kernel caches all but placeholders, and would not notice a change.</summary>
     public bool ChangesCachedFolder => Enumerable.Range(1, _names.Length).Any(
@@ -40,7 +54,8 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
     }
 
     /// <summary>The shipped files that the volume lacks, or has with other content.</summary>
-    public IEnumerable<string> FindHidden() => FindHidden(_top, tree.Find(_names), seed.Mount.Path);
+    public IEnumerable<string> FindHidden()
+        => seed.Taken is null ? FindHidden(_top, tree.Find(_names), seed.Mount.Path) : [];
 
     static bool IsOpen(Shipped shipped, Inode? kept)
         => kept is null || (kept.Attributes.IsPlaceholder && shipped.IsDirectory);
@@ -102,7 +117,7 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
         public bool IsDirectory => Layers.Length == 0 || IsPlainDirectory(Top);
 
         public IEnumerable<Shipped> List() => Layers[(Array.FindLastIndex(Layers, one => !IsPlainDirectory(one)) + 1)..]
-            .SelectMany(static layer => ((DirectoryInfo)layer).EnumerateFileSystemInfos())
+            .SelectMany(static layer => ((DirectoryInfo)layer).EnumerateFileSystemInfos()).Where(IsOrdinary)
             .GroupBy(static entry => entry.Name).OrderBy(static group => group.Key, StringComparer.Ordinal)
             .Select(static group => new Shipped([.. group]));
 
@@ -115,6 +130,15 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
             FileInfo file => InodeAttributes.Of(InodeKind.File, (uint)file.UnixFileMode) with { Size = file.Length },
             _ => InodeAttributes.Of(InodeKind.Directory, (uint)Top.UnixFileMode),
         }).At(InodeAttributes.TimeOf(Top.LastWriteTimeUtc));
+
+        /// <summary>A sandbox can leave sockets, pipes and an overlay's marks of deleted files.</summary>
+        static bool IsOrdinary(FileSystemInfo entry)
+        {
+            if (entry is not FileInfo { LinkTarget: null, Length: 0 })
+                return true;
+            using var pinned = PinnedPath.Of(entry.FullName);
+            return pinned.IsFile;
+        }
 
         static bool IsPlainDirectory(FileSystemInfo entry) => entry is DirectoryInfo { LinkTarget: null };
     }

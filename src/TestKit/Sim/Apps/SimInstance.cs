@@ -28,6 +28,12 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
 
     public bool IsHealthy { get; set; } = true;
 
+    /// <summary>Of its answer to a rollout's first request; null if it gives none.</summary>
+    public int? Status { get; set; } = 200;
+
+    /// <summary>The files that it has outside its volumes.</summary>
+    public List<WrittenFolder> Written { get; } = [];
+
     public bool IgnoresTerminate { get; set; }
 
     public Task<ProcessExit> Exited => _exit.Task;
@@ -90,6 +96,9 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
         _handler is null || !IsRunning ? "nothing listens"
             : path is null || IsHealthy ? null : $"GET {path} returned 500");
 
+    public Task<int?> AskStatusAsync(string? host, CancellationToken cancel)
+        => Task.FromResult(_handler is null || !IsRunning ? null : Status);
+
     public void Terminate()
     {
         if (!IgnoresTerminate)
@@ -108,7 +117,9 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
 
     public Task<Stream?> AcceptAsync(int port, CancellationToken cancel) => Task.FromResult<Stream?>(null);
 
-    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync() => Task.FromResult<IReadOnlyList<WrittenFolder>>([]);
+    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored)
+        => Task.FromResult<IReadOnlyList<WrittenFolder>>(
+            Written.FindAll(folder => !VolumeFolders.Covers(ignored, folder.Path)));
 
     public void DrainOutput()
     {

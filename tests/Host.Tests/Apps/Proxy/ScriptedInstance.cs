@@ -64,7 +64,8 @@ sealed class ScriptedInstance : IProcessSandbox, ISandboxedProcess
 
     public Task UnpackAsync(AppFile archive, IAppArchives source, CancellationToken cancel) => Task.CompletedTask;
 
-    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync() => throw new NotSupportedException();
+    public Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored)
+        => throw new NotSupportedException();
 
     public void DrainOutput() => throw new NotSupportedException();
 

@@ -48,6 +48,13 @@ sealed record AppProcess
     /// <summary>A path that returns 2xx while an instance is healthy; null to check only its port.</summary>
     public string? Health { get; init; }
 
+    /// <summary>True if a rollout needs an HTTP response even without <see cref="Health"/>, and is undone by an early
+    /// crash. Otherwise an open port is enough.</summary>
+    public bool? MustAnswer { get; init; }
+
+    /// <summary>From SIGTERM to SIGKILL; null for the default.</summary>
+    public TimeSpan? StopTime { get; init; }
+
     /// <summary>The number of web instances; null for one. <c>quil app scale</c> overrides it until it changes.
     /// </summary>
     public int? Instances { get; init; }
@@ -59,6 +66,9 @@ sealed record AppProcess
 
     /// <summary>The folders of the sandbox that lie in the app's volume; null for none.</summary>
     public IReadOnlyList<string>? Volumes { get; init; }
+
+    /// <summary>The files and folders of the sandboxes that any change may discard; null for none.</summary>
+    public IReadOnlyList<string>? Scratch { get; init; }
 
     /// <summary>The choice of <c>--public</c> or <c>--private</c>, which later deploys keep; null for neither.
     /// </summary>

@@ -25,6 +25,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>False if a client's JSON has left out a field, or has a null in a list.</summary>
     public bool IsComplete() => this is { Name: not null, Process: not null }
         && HasNoNull([.. Process.Workers.Values, .. Process.Defaults.Values, .. Process.Volumes ?? []])
+        && HasNoNull([.. Process.Scratch ?? []])
         && Process.Runtimes.All(static one => one is { Packages: { } packages }
             && HasNoNull([one.Name, one.Version, .. packages]))
         && IsComplete(Process.Image) && (Process.Tcp ?? []).All(static one => one is { Target.Service: not null })
@@ -49,7 +50,8 @@ sealed record ProcessBuild(string Name, AppProcess Process)
             Limits = AppLimits.Default with { MemoryBytes = memory },
             Outbound = Process.IsCompose || isOpen ? ["*"] : [],
             OutboundFlag = Outbound is null ? null : OutboundChoice.Parse(Outbound),
-            Process = (Process.IsCompose ? Process : Inheriting(live?.Process)) with { PublicFlag = flag },
+            Process = (Process.IsCompose ? Process : Inheriting(live?.Process)) with
+            { PublicFlag = flag, MustAnswer = true },
         });
         var isStrict = manifest.Process!.IsStrict ?? (live?.Process is { } earlier ? earlier.IsStrict : true);
         manifest = manifest with

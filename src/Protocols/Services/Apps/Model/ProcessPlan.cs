@@ -24,6 +24,9 @@ sealed record ProcessPlan
 
     public bool IsAsleep { get; init; }
 
+    /// <summary>Null unless the live generation comes from a deploy that can be undone.</summary>
+    public Probation? Probation { get; init; }
+
     /// <summary>The live generation's <see cref="InstanceStatus.Completed"/>. A failover does not repeat them.
     /// </summary>
     public string? Completed { get; init; }
@@ -117,7 +120,16 @@ sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease,
 
     /// <summary>The position of the app's volume when another version first started on it.</summary>
     public long? VolumeBefore { get; init; }
+
+    /// <summary>Null unless the new folders of the volume start with the files of a running instance.</summary>
+    public FileSource? TakesFiles { get; init; }
 }
+
+/// <summary>An instance whose files a rollout takes. It stops first, and the rollout stays on its machine.</summary>
+sealed record FileSource(long Instance, Bytes32 Member);
+
+/// <summary>The first moments of a deployed version, in which a crash brings the previous one back.</summary>
+sealed record Probation(int Previous, long Until);
 
 enum RolloutStep
 {
@@ -220,6 +232,9 @@ sealed record InstanceStatus(InstanceState State)
     /// <summary>Whether it is a command inside a running service. It ends with that, and not with its generation.
     /// </summary>
     public bool IsInService { get; init; }
+
+    /// <summary>Whether it is a task whose command has succeeded, and so is not repeated.</summary>
+    public bool IsFinished { get; init; }
 
     /// <summary>The member declines only because it cannot store more, so it could still serve reads.</summary>
     public bool IsLastResort { get; init; }

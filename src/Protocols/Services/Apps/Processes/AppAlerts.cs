@@ -26,6 +26,14 @@ static class AppAlerts
         { IsSilent = AppSource.IsPreview(tx, app) });
     }
 
+    public static void Returned(TableTransaction tx, string app, int version, int previous, string error)
+    {
+        var message = $"version {version} of the app {app} failed soon after its deploy "
+            + $"({InstanceBackoff.CodeOf(error)}), so the app returns to version {previous}";
+        NetworkEvents.Raise(tx, new(NetworkEvent.DeployFailed, app, message, $"see `quil app logs {app}`")
+        { IsSilent = AppSource.IsPreview(tx, app) });
+    }
+
     public static void FailedOver(TableTransaction tx, string app, string machine = "server") => NetworkEvents.Raise(
         tx, new(NetworkEvent.AppFailover, app, $"the app {app} lost a {machine}, and its instances there are replaced")
         {

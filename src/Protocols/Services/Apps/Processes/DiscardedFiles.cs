@@ -7,8 +7,6 @@ static class DiscardedFiles
 {
     public const int FoldersMax = 8;
 
-    const string ServiceEnd = "when that service changes, or its stack stops or moves";
-
     static readonly string[] TemporaryPaths = ["/run", "/var/run", "/var/lock", "/var/log", "/dev", "/proc"];
 
     static readonly string[] TemporaryFolders =
@@ -28,6 +26,9 @@ static class DiscardedFiles
             isFolder ? TemporaryFolders : TemporaryFiles, one => FileSystemName.MatchesSimpleExpression(one, name));
     }
 
+    /// <summary>The entry script of an image often edits the settings that it ships.</summary>
+    public static bool IsSetting(string path) => path.StartsWith("/etc/", StringComparison.Ordinal);
+
     /// <param name="next">The settings from now on.</param>
     /// <param name="written">What the running instances have written.</param>
     public static List<string> Warnings(AppProcess next, IEnumerable<WrittenFolder> written)
@@ -41,36 +42,20 @@ static class DiscardedFiles
         return
         [
             .. folders.Select(one => $"the files that {one.Service ?? "the app"} has written in {one.Path}, such as "
-                + $"{one.Example}, are discarded {WhenOf(one)}; "
-                + (own.Contains(one) ? Remedy(one.Path) : ServiceRemedy(one))),
+                + $"{one.Example}, are discarded at a {(one.Service is null ? "crash or " : "")}failover; "
+                + (own.Contains(one) ? Remedy(one.Path) : "to keep future ones, mount a volume there")),
             .. declared.Select(path => $"the image declares VOLUME {path}, whose files are discarded at each deploy, "
                 + $"restart or failover; {Remedy(path)}"),
         ];
 
-        static string WhenOf(WrittenFolder folder)
-            => folder.Service is null ? "at the next deploy, restart or failover" : ServiceEnd;
-
-        string ServiceRemedy(WrittenFolder folder) => next.Stack?.Find(folder.Service!) is { } service
-            && Covers(service.Mounts.Where(one => one.Source is not null).Select(one => one.Path), folder.Path)
-                ? "the new volume starts without them" : "to keep future ones, mount a volume there";
-
-        string Remedy(string path) => Covers(kept, path) ? "the new volume starts without them"
-            : $"to keep future ones, {(IsRoot(path) ? $"write them to {MountFor(path)} and " : "")}"
-                + $"set `{line}` in app.conf";
+        string Remedy(string path)
+            => $"to keep them, {(IsRoot(path) ? $"write them to {MountFor(path)} and " : "")}set `{line}` in app.conf";
     }
 
     /// <summary>For the app's log.</summary>
     public static string Report(IEnumerable<WrittenFolder> discarded, string setting = "`volume` in app.conf")
         => $"its files in {string.Join(", ", Outermost(discarded).Select(one => $"{one.Path} ({one.Example})"))} "
             + $"are discarded; {setting} keeps a folder";
-
-    /// <summary>For a change that replaces or stops the app's instances.</summary>
-    public static IEnumerable<string> Notes(IEnumerable<WrittenFolder> written) =>
-        from folder in written
-        group folder by folder.Service into same
-        select same.Key is null ? Report(same)
-            : $"the files of {same.Key} in {string.Join(", ", same.Select(one => one.Path))} are discarded "
-                + ServiceEnd;
 
     /// <summary>Up to <see cref="FoldersMax"/> for the app's own processes, and for each service.</summary>
     public static List<WrittenFolder> Outermost(IEnumerable<WrittenFolder> written)
@@ -86,7 +71,7 @@ static class DiscardedFiles
     }
 
     /// <summary>A volume there would hide the app's code.</summary>
-    static bool IsRoot(string path) => path is ProcessSpec.AppPath or ProcessSpec.ImageRoot;
+    public static bool IsRoot(string path) => path is ProcessSpec.AppPath or ProcessSpec.ImageRoot;
 
     static string MountFor(string path) => IsRoot(path) ? ProcessSpec.DataPath : path;
 

@@ -29,6 +29,7 @@ static class InstancePlacement
             => one.Generation == instance.Generation && one.Type == instance.Type && one.Goal != InstanceGoal.Stop);
         return (
             from member in members.Reachable.Except(declined)
+            where !plan.IsCandidate(instance) || member == (plan.Rollout!.TakesFiles?.Member ?? member)
             let load = siblings.Count(one => one.Member == member)
             where instance.IsOneOff || load * members.Count < siblings.Count
             let isDrained = members.Drained.Contains(member)

@@ -9,6 +9,9 @@ sealed record InstanceRequest(long Id, InstanceOperation Operation)
     /// <summary>Whether a measurement includes <see cref="InstanceResponse.Written"/>.</summary>
     public bool FindsWritten { get; init; }
 
+    /// <summary>The paths that such a search leaves out.</summary>
+    public IReadOnlyList<string>? Ignored { get; init; }
+
     public IReadOnlyList<string>? Command { get; init; }
 
     /// <summary>The service to restart, or in which the command runs. Null runs it in the app's own code, or else in

@@ -24,12 +24,11 @@ sealed class ProcessPlanner
 
     ProcessPlanner(ProcessPlan plan, PlanInputs inputs) => (_plan, _inputs) = (plan, inputs);
 
-    /// <summary>Whether the live generation makes way for an exclusive command or for the database's next owner.
+    /// <summary>Whether the live generation makes way for an exclusive command or for the next owner of its data.
     /// </summary>
-    bool IsSuspended => _plan.Instances.Exists(one => one.IsExclusive) || _plan is
-    {
-        Live.HasLog: true, Rollout: { Generation.HasLog: true, Step: > RolloutStep.Preparing },
-    };
+    bool IsSuspended => _plan.Instances.Exists(one => one.IsExclusive)
+        || _plan is { Live.HasLog: true, Rollout: { Generation.HasLog: true, Step: > RolloutStep.Preparing } }
+            or { Rollout: { TakesFiles: not null, Step: > RolloutStep.Preparing } };
 
     public static ProcessPlan Reconcile(ProcessPlan plan, PlanInputs inputs)
     {

@@ -24,8 +24,20 @@ static class ProcessRules
     /// with a database, after a failure, or when the node stops.</summary>
     public static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(30), ShortDrainMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>From SIGTERM to SIGKILL.</summary>
+    /// <summary>From SIGTERM to SIGKILL for a service of a Compose file, and for any process when its node stops.
+    /// </summary>
     public static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>The default of <see cref="AppProcess.StopTime"/>.</summary>
+    public static readonly TimeSpan DefaultStopTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>The setting that needs <see cref="ChainLevel.Defaults"/>; null if there is none.</summary>
+    public static string? NewSettingOf(AppManifest manifest) => manifest.Process switch
+    {
+        { Scratch: not null } => "scratch",
+        { StopTime: not null } => "process.stop-time",
+        _ => null,
+    };
 
     /// <summary>Processes share the node's kernel, so only an administrator may choose their code.</summary>
     public static void RequireMayDeploy(TableTransaction tx)
@@ -110,6 +122,7 @@ static class ProcessRules
         var main = plan.Scale.GetValueOrDefault(process.MainType, process.Instances ?? 1);
         if (type == process.MainType)
             return process.IsStateful ? Math.Min(main, 1) : main;
-        return process.IsStateful && main == 0 ? 0 : plan.Scale.GetValueOrDefault(type, 1);
+        var usual = WorkerTypes.IsTask(type) && type != process.Types().First() ? 0 : 1;
+        return process.IsStateful && main == 0 ? 0 : plan.Scale.GetValueOrDefault(type, usual);
     }
 }

@@ -14,7 +14,8 @@ static class RolloutRules
             RolloutStep.Preparing when plan.Candidates().All(one => one.State == InstanceState.Prepared)
                 => RolloutStep.Stopping,
             RolloutStep.Stopping when !first.OwnsLog
-                || plan.Instances.TrueForAll(one => one == first || !one.UsesSession)
+                || plan.Instances.TrueForAll(one
+                    => one == first || !(one.UsesSession || one.Id == rollout.TakesFiles?.Instance))
                 => rollout.RunsRelease ? RolloutStep.Releasing : RolloutStep.Starting,
             RolloutStep.Releasing when first.State is InstanceState.Starting or InstanceState.Ready
                 => RolloutStep.Starting,
@@ -48,6 +49,8 @@ static class RolloutRules
     {
         foreach (var name in plan.DisabledServices?.Where(name => next.Stack?.Find(name) is not null) ?? [])
             yield return $"{name} stays stopped; `quil app enable {app} --service {name}` starts it";
+        foreach (var task in next.Types().Skip(1).Where(WorkerTypes.IsTask).Except(plan.Scale.Keys))
+            yield return $"{task} is taken for a task, and does not start; `quil app scale {app} {task}=1` starts it";
         foreach (var one in plan.Instances.Where(one => one is { IsOneOff: true, Goal: InstanceGoal.Run }))
         {
             if (one.SharesDatabase)
@@ -61,6 +64,7 @@ static class RolloutRules
         Live = plan.Rollout!.Generation,
         Rollout = null,
         IsAsleep = false,
+        Probation = null,
         Completed = null,
         Standby = plan.Rollout.Generation.Pool == plan.Live?.Pool ? plan.Standby : null,
         DisabledServices = plan.DisabledServices?.FindAll(name => next.Stack?.Find(name) is not null) is [_, ..] kept

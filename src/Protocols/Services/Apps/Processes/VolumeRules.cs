@@ -37,10 +37,10 @@ static class VolumeRules
         => process.HasVolumes || (process.HasDatabase && log?.Head.Image.IsVolume == true);
 
     /// <summary>Whether a candidate's changes stay out of the log until the switch: if they migrate a database, or
-    /// move it into the volume.</summary>
+    /// move it or an instance's files into the volume.</summary>
     public static bool HoldsChanges(ProcessPlan plan, AppProcess next, DatabaseRow? log)
         => (next.HasDatabase && plan.Live?.Version != plan.Rollout!.Generation.Version)
-            || plan.Live is { HasLog: true, HasVolume: false }
+            || plan.Rollout!.TakesFiles is not null || plan.Live is { HasLog: true, HasVolume: false }
             || log?.Head.Image is { IsVolume: false, PageCount: > 0 };
 
     /// <summary>What the user is told when a rollout begins.</summary>

@@ -117,6 +117,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
         if (manifest.Process is { IsImageOfWorkers: true })
             tx.RequireLevel(ChainLevel.Integrity, AppProcess.ImageOfWorkers);
+        if (ProcessRules.NewSettingOf(manifest) is { } setting)
+            tx.RequireLevel(ChainLevel.Defaults, setting);
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
@@ -151,6 +153,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Lease = lease,
             Commit = build?.Commit,
+            Project = options.Project
+                ?? (app.Version == 0 ? null : AppRows.Version(tx, app.Serial, app.Version).Project),
             Origin = build is null ? null : new(build.Caller, build.Branch, build.Author, build.Subject),
             VariablesRead = build?.Attempt?.Token,
         };

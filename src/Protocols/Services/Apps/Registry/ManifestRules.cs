@@ -140,6 +140,12 @@ static class ManifestRules
             "process.health", $"{process.Health}", "a path such as \"/up\"");
         Require(process.Idle is null or { TotalSeconds: >= 1 },
             "process.idle", $"{process.Idle}", "off, or 1 s or more");
+        Require(process.StopTime is not { } stop || (stop > TimeSpan.Zero && stop <= StackRules.StopGraceMax),
+            "process.stop-time", $"{process.StopTime}", $"at most {StackRules.StopGraceMax.TotalMinutes} minutes");
+        Require((process.Scratch?.Count ?? 0) <= VolumeFolders.CountMax,
+            "the number of paths in scratch", $"{process.Scratch?.Count}", $"at most {VolumeFolders.CountMax}");
+        foreach (var path in process.Scratch ?? [])
+            Require(path is ['/', ..], "scratch", path, "an absolute path as the app sees it, such as \"/app/var\"");
         var (count, most) = (process.Instances ?? 1, ProcessRules.InstancesPerAppMax - process.Workers.Count);
         Require(count >= 1 && count <= most, "process.instances", $"{count}", $"1 to {most}");
         Require(count == 1 || !process.IsStateful,

@@ -92,7 +92,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         foreach (var worker in deploy is { IsBranch: true } ? process.Types().Except([AppProcess.WebType]) : [])
             Plan = Plan with { Scale = Plan.Scale.SetItem(worker, 0) };
         update = Begin(update, deploy is null ? tx.NextNumber() : version.ManifestId,
-            releases && deploy is { IsBranch: false }, pool);
+            releases && deploy is { IsBranch: false }, pool, SourceOf(deploy?.TakesFilesOf));
         // A branch must not repeat its origin's work, not even to show that it starts.
         if (deploy is { IsBranch: true } && Plan.Rollout?.Generation.MainWorker is not null)
         {
@@ -157,7 +157,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     public void Switch(string? note = null)
     {
         var next = Plan.Rollout!.Generation;
-        Plan = RolloutRules.Switch(Plan, ProcessOf(Plan.Live), ProcessOf(next)!);
+        Plan = RolloutRules.Switch(Plan, ProcessOf(Plan.Live), ProcessOf(next)!) with
+        { Probation = ProbationOf(next) };
         AppSecrets.Unstage(tx, App, keeps: true);
         if (next.Version != App.Version)
         {
@@ -167,6 +168,16 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         SetPool(next.Pool);
         AppRows.Unpin(tx, serial, next.Version, PinHolder);
         ProcessRows.AddOutcome(tx, serial, new(next.Id, next.Version, Step: null) { Note = note });
+    }
+
+    /// <summary>Begins a rollback after a crash in the live version's probation.</summary>
+    public void Return(Probation probation, string error)
+    {
+        Plan = Plan with { Probation = null };
+        if (AppRows.Versions(tx, serial).Find(one => one.Number == probation.Previous) is not { } previous)
+            return;
+        AppAlerts.Returned(tx, App.Name, App.Version, previous.Number, error);
+        Activate(App, previous, AppRows.Manifest(tx, serial, previous.Number), deploy: null, App.Pool);
     }
 
     /// <summary>Ends the rollout, if there is one. A version that never was live is dropped.</summary>
@@ -231,7 +242,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             Pool = App.Pool,
         };
 
-    AppUpdate Begin(AppUpdate update, long id, bool isDeploy, string? pool)
+    AppUpdate Begin(AppUpdate update, long id, bool isDeploy, string? pool, FileSource? files = null)
     {
         var (version, process) = (update.App.Version, update.Manifest.Process!);
         AppRows.Pin(tx, serial, version, PinHolder);
@@ -245,10 +256,22 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             SetPool(pool);
         var rollout = new Rollout(NewGeneration(id, version, process) with { Pool = pool }, RolloutStep.Preparing,
             isDeploy && process.Release is not null, tx.Now + (long)ProcessRules.RolloutMax.TotalMilliseconds);
-        Plan = Plan with { Rollout = rollout };
+        Plan = Plan with { Rollout = rollout with { TakesFiles = files } };
         Commit();
         return update with { App = App with { Version = version }, Rollout = id };
     }
+
+    FileSource? SourceOf(long? instance) => instance is not { } id ? null
+        : Plan.Find(id) is { Goal: InstanceGoal.Run, Member: { } member } ? new(id, member)
+        : throw new Refusal(AppCalls.Conflict, $"the instances of '{App.Name}' have changed meanwhile; deploy again");
+
+    /// <summary>Null unless the rollout deploys a new version that the live one could replace again.</summary>
+    Probation? ProbationOf(Generation next)
+        => Plan.Live is { } live && live.Pool == next.Pool
+            && AppRows.Version(tx, serial, next.Version).ManifestId == next.Id
+            && ProbationRules.MayReturn(
+                AppRows.Manifest(tx, serial, next.Version), AppRows.Manifest(tx, serial, live.Version))
+                ? new(live.Version, tx.Now + (long)InstanceBackoff.SteadyAfter.TotalMilliseconds) : null;
 
     void SetPool(string? pool)
     {

@@ -173,7 +173,10 @@ sealed class ProcessService(TableTransaction tx, Input input)
         if (status.Completed is not null && instance.Generation == Plan.Live)
             Plan = Plan with { Completed = status.Completed };
         var since = status.State == instance.State ? instance.Since : tx.Now;
-        return Commit(hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since }));
+        Plan = hasEnded ? Plan.Without(instance) : Plan.With(instance with { Status = status, Since = since });
+        if (ProbationRules.Fails(Plan, instance, status, tx.Now))
+            Rollouts.Return(Plan.Probation!, status.Error!);
+        return Commit(Plan);
     }
 
     JsonObject Decline(AppInstance instance, InstanceStatus status)

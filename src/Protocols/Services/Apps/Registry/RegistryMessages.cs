@@ -27,6 +27,12 @@ sealed record DeployOptions
     /// <summary>The name of the pool that the deployer has chosen, as typed; null keeps the app's.</summary>
     public string? Pool { get; init; }
 
+    /// <summary>The id of the instance whose files go into the volume's new folders; null for none.</summary>
+    public long? TakesFilesOf { get; init; }
+
+    /// <inheritdoc cref="AppVersionRow.Project"/>
+    public IReadOnlyList<string>? Project { get; init; }
+
     /// <summary>Null unless a member's build deploys it.</summary>
     public BuildClaim? Build { get; init; }
 }

@@ -47,6 +47,10 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
     /// <summary>The Git commit from which a member has built it.</summary>
     public string? Commit { get; init; }
 
+    /// <summary>Hashes by which the command recognizes the folder that was last deployed; null if there are none.
+    /// </summary>
+    public IReadOnlyList<string>? Project { get; init; }
+
     /// <summary>Null unless a member has built it.</summary>
     public VersionOrigin? Origin { get; init; }
 

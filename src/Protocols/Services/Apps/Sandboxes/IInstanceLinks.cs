@@ -20,4 +20,8 @@ interface IInstanceLink : IAsyncDisposable
     /// <param name="host">For the Host header; null for localhost.</param>
     /// <returns>Null if it passed; otherwise why not, as in <c>GET /up returned 500</c>.</returns>
     Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel);
+
+    /// <summary>Sends <c>HEAD /</c> in the same way.</summary>
+    /// <returns>The status of the response; null if there is none.</returns>
+    Task<int?> AskStatusAsync(string? host, CancellationToken cancel);
 }

@@ -63,7 +63,8 @@ interface ISandboxedProcess : IAsyncDisposable
 
     /// <summary>Looks for the data that would be lost if it ended now. Temporary files and caches do not count.
     /// </summary>
-    Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync();
+    /// <param name="ignored">Nor do these paths.</param>
+    Task<IReadOnlyList<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored);
 
     /// <summary>Connects to a port on the sandbox's loopback interface, or of a service from its stack's hub. The
     /// stream has no output gate.</summary>

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Passes the files that a service has written outside its volumes from one sandbox to the next. Thread-safe.
+/// <summary>Passes the files that a process has written outside its volumes from one sandbox to the next. Thread-safe.
 /// </summary>
 sealed class KeptFiles
 {
@@ -11,6 +11,9 @@ sealed class KeptFiles
 
     /// <summary>Where the last sandbox has left them; null if there are none.</summary>
     public string? Folder => _folder;
+
+    /// <summary>Where that sandbox had the folder.</summary>
+    public string MountPoint { get; set; } = ProcessSpec.ImageRoot;
 
     /// <summary>Is called by a sandbox that has ended, and releases the one before it.</summary>
     /// <param name="folder">Null if the next one is to start with the image's files.</param>

@@ -62,6 +62,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>Null if its changes to the archives' files end with it.</summary>
     public KeptFiles? KeptFiles { get; init; }
 
+    /// <summary>Those of an earlier version, with which the volume's new folders start; null for none.</summary>
+    public KeptFiles? TakenFiles { get; init; }
+
     /// <summary>Null without a volume. With one, there is no <see cref="DataFolder"/>.</summary>
     public VolumeMounts? Volume { get; init; }
 
@@ -98,6 +101,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 
     /// <summary>Is called after the end, on any thread, if data is deleted with the sandbox.</summary>
     public Action<IReadOnlyList<WrittenFolder>>? OnDiscarded { get; init; }
+
+    /// <summary>The paths that <see cref="OnDiscarded"/> leaves out. It is called after the end.</summary>
+    public Func<IReadOnlyList<string>> Unreported { get; init; } = () => [];
 
     /// <summary>If set, the output goes here unchanged, and not to <see cref="OnOutput"/>.</summary>
     public ProcessConsole? Console { get; init; }

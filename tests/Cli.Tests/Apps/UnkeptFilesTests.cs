@@ -1,0 +1,99 @@
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+/// <summary>No planned change discards the files that an app has outside its volumes.</summary>
+[Collection(nameof(RunningNetwork))]
+[Trait("speed", "slow")]
+public sealed class UnkeptFilesTests(RunningNetwork network)
+{
+    /// <summary>A POST appends to the file at its path, and every request returns that file.</summary>
+    const string Server = """
+        import { createServer } from 'node:http';
+        import fs from 'node:fs';
+        import { dirname } from 'node:path';
+        createServer(({ method, url }, response) => {
+          if (method === 'POST') {
+            fs.mkdirSync(dirname(url), { recursive: true });
+            fs.appendFileSync(url, '+');
+          }
+          response.end(url !== '/' && fs.existsSync(url) ? fs.readFileSync(url) : 'none');
+        }).listen(process.env.PORT);
+        """;
+
+    const string Photo = "/app/uploads/photo";
+
+    [ProcessFact("node")]
+    public async Task Each_change_is_refused_until_the_user_agrees()
+    {
+        await using var app = await TestApp.DeployServerAsync(network, "unkept", Server);
+        await app.DeployAsync();
+        await app.PostAsync(Photo);
+        var node = network.Layout.Nodes[(await app.WebNodesAsync())[0]].Name;
+        string[][] changes =
+        [
+            ["app", "deploy", app.Folder], ["app", "restart", app.Name], ["app", "secret", "set", app.Name, "KEY"],
+            ["app", "secret", "set", app.Name, "KEY", "--build"], ["app", "rollback", app.Name],
+            ["app", "disable", app.Name], ["app", "scale", app.Name, "web=0"], ["app", "access", app.Name, "--private"],
+            ["app", "rm", app.Name], ["server", "drain", node],
+        ];
+
+        foreach (var change in changes)
+        {
+            var (exit, _, error) = await network.RunAsync("value", change);
+            Assert.True(exit == ExitCode.Conflict, $"{string.Join(' ', change)}: {error}");
+            Assert.Matches($"(?s){Photo}.*--volume /app/uploads.*--discard-files", error);
+        }
+        await app.CommandAsync("scale", "web=2");
+        await app.CommandAsync("scale", "web=1");
+        await Eventually.ReadAsync(() => app.GetAsync(Photo), text => text == "+");
+
+        await app.CommandAsync("restart", "--discard-files");
+        Assert.Equal("none", await app.GetAsync(Photo));
+        await app.PostAsync(Photo);
+        await app.WriteServer(Server, "scratch = /app/uploads").DeployAsync();
+        await app.PostAsync(Photo);
+        await app.CommandAsync("restart");
+    }
+
+    [ProcessFact("node", FilesApp.Needs)]
+    public async Task A_new_volume_takes_the_files_also_after_a_failed_attempt()
+    {
+        const string Volumes = "volume = [/app/uploads, /data]";
+        await using var app = new TestApp(network, "taken-files").Write("uploads/logo", "shipped");
+        await app.WriteServer(Server).DeployAsync();
+        string[] files = [Photo, "/data/rows/first"];
+        foreach (var file in files.Append("/app/uploads/logo"))
+            await app.PostAsync(file);
+
+        Assert.Equal(ExitCode.Failed, (await app.WriteServer("process.exit(3)", Volumes).TryDeployAsync()).Exit);
+        foreach (var file in files)
+            Assert.Equal("++", await app.PostAsync(file));
+
+        await app.WriteServer(Server, $"{Volumes}\nprocess.release = \"test -f {Photo}\"").DeployAsync();
+        await app.CommandAsync("restart");
+        foreach (var file in files)
+            Assert.Equal("++", await app.GetAsync(file));
+        Assert.Equal("shipped+", await app.GetAsync("/app/uploads/logo"));
+    }
+
+    [ProcessFact("node")]
+    public async Task A_folder_does_not_replace_the_app_of_another_with_its_name()
+    {
+        await using var app = new TestApp(network, "same-name").Write("server.js", Server)
+            .Write("Procfile", "web: node --input-type=module < server.js");
+        await using var other = new TestApp(network, "elsewhere").Write("same-name/index.html", "other");
+        var folder = Path.Join(other.Folder, app.Name);
+        await network.MustAsync("app", "deploy", app.Folder, "--public");
+        await app.DeployAsync();
+
+        var (exit, _, error) = await network.RunAsync("", "app", "deploy", folder);
+        Assert.True(exit == ExitCode.Conflict, error);
+        Assert.Equal("none", await app.GetAsync());
+
+        await network.MustAsync("app", "deploy", folder, "--name", app.Name);
+        await network.MustAsync("app", "deploy", folder);
+    }
+}
