@@ -10,6 +10,9 @@ sealed record LaunchPlan
     /// <summary>Subfolders: the layers as the app sees them, its changes to them, and overlayfs's own.</summary>
     public const string Merged = "merged", Changes = "changes", Work = "work";
 
+    /// <summary>The subfolder for the app's <c>/data</c>, unless it has a database.</summary>
+    public const string Data = "data";
+
     /// <summary>The subfolder for the app's <c>/dev/shm</c>.</summary>
     public const string SharedMemory = "shm";
 

@@ -65,7 +65,7 @@ static class SandboxMounts
     {
         if (!Directory.Exists(plan.EarlierChanges))
             return false;
-        foreach (var name in (string[])[LaunchPlan.Changes, SandboxFolder.Data])
+        foreach (var name in (string[])[LaunchPlan.Changes, LaunchPlan.Data])
         {
             Directory.Delete(name);
             Directory.Move(Path.Join(Path.GetDirectoryName(plan.EarlierChanges), name), name);

@@ -32,7 +32,7 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
         if (!target.IsDirectory || !IsEmpty(target))
         {
             if (taken is not null)
-                throw new IOException(TakenFiles.Conflict(mount.Path));
+                throw new IOException(VolumeRules.HasFolder(mount.Path));
             return;
         }
         var ships = image is { IsDirectory: true } && !IsEmpty(image);

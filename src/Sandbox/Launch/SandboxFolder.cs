@@ -9,7 +9,7 @@ sealed class SandboxFolder
 {
     /// <summary>Subfolders: the app's temporary files and data, and generated files by their path in the sandbox.
     /// </summary>
-    public const string Temporary = "tmp", Data = "data", Generated = "generated";
+    public const string Temporary = "tmp", Data = LaunchPlan.Data, Generated = "generated";
 
     public const string HostName = "app", UserId = "1000";
 

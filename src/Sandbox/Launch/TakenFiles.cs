@@ -21,8 +21,4 @@ static class TakenFiles
         return folders.Find(static folder => Inodes.RealPath(folder) == folder && Directory.Exists(folder)
             && Directory.EnumerateFileSystemEntries(folder).Any());
     }
-
-    /// <summary>The volume's own files would hide those of the instance.</summary>
-    public static string Conflict(string path) => $"the volume has {path} from an earlier version, so it cannot take "
-        + $"the files that the running one has there; name another folder, or deploy with {BuildFlags.DiscardFiles}";
 }

@@ -49,13 +49,27 @@ public sealed class UploadRaceTests
     });
 
     [Fact]
-    public void An_upload_that_is_being_completed_takes_no_part_and_no_abort() => Run(async () =>
+    public void An_upload_of_one_node_that_is_being_completed_takes_no_part_and_no_abort()
+    {
+        _net.Level = Protocols.Consensus.ChainLevel.Initial;
+        Run(async () =>
+        {
+            var id = await UploadAsync("k", "first");
+            var completion = CompleteAsync(id, "first", Absent);
+            Fails(FilesError.Busy, await _net[0].AskAsync(new AbortUpload(id)));
+            Fails(FilesError.Busy, await PartAsync(id, "other"));
+            Assert.IsType<ObjectStored>(await completion);
+        });
+    }
+
+    [Fact]
+    public void An_abort_after_the_start_of_a_completion_leaves_the_object() => Run(async () =>
     {
         var id = await UploadAsync("k", "first");
         var completion = CompleteAsync(id, "first", Absent);
-        Fails(FilesError.Busy, await _net[0].AskAsync(new AbortUpload(id)));
-        Fails(FilesError.Busy, await PartAsync(id, "other"));
+        Fails(FilesError.NoSuchUpload, await _net[0].AskAsync(new AbortUpload(id)));
         Assert.IsType<ObjectStored>(await completion);
+        Assert.Equal("first", await _net[1].GetAsync("docs", "k"));
     });
 
     [Fact]

@@ -202,7 +202,10 @@ public sealed class ChangeoverTests : IDisposable
         var page = await node.AskAsync<ObjectPage>(new ListObjects("docs", "", "", "", 1000));
         Assert.Equal(keys, page.Items.Select(static item => item.Key));
         Assert.Equal(new byte[2 * FilesLimits.BlockBytes], await node.ReadAsync("docs", "kept"));
-        Assert.Equal(statements, (await new RegionAtoms(node.Shards, First).ViewAsync()).CountAbout("urn:a"));
+        // Another member may have answered those reads, while this one caught up.
+        var atoms = new RegionAtoms(node.Shards, First);
+        await atoms.SyncAsync();
+        Assert.Equal(statements, (await atoms.ViewAsync()).CountAbout("urn:a"));
     }
 
     async Task FillAsync()

@@ -30,7 +30,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
     static readonly string Stream = new ShardName(Vocabulary.App, 0).JournalId;
 
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-compaction-");
-    readonly TestCluster _cluster = new(1, Hang.Limit, new ChainProbe());
+    readonly TestCluster _cluster = new(1, Hang.Limit, new ChainProbe(), level: ChainLevel.Safety);
     readonly FaultyJournal _faulty = new();
     int _lsmFolder;
 
@@ -243,7 +243,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
             + (await ((IJournalCatalog)database.Journal).Streams("", 100)).Single(one => one.Id == Stream).Bytes;
     }
 
-    async Task<SnapshotRow> CompactAsync(int level = ChainLevel.Resilience)
+    async Task<SnapshotRow> CompactAsync(int level = ChainLevel.Highest)
     {
         await StartAsync(level: level);
         await WriteAsync(Few, times: 3);
@@ -281,7 +281,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         Assert.Equal(before, await OpsAsync());
     }
 
-    async Task StartAsync(bool losesLsm = false, int level = ChainLevel.Resilience)
+    async Task StartAsync(bool losesLsm = false, int level = ChainLevel.Highest)
     {
         if (Node.IsUp)
             await Node.StopAsync();

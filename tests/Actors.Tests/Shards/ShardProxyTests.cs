@@ -37,7 +37,8 @@ public sealed class ShardProxyTests
     public async Task Another_machine_learns_the_level()
     {
         TestMachines? machines = null;
-        await using var cluster = new TestCluster(1, spread: node => machines ??= new TestMachines(node));
+        await using var cluster = new TestCluster(
+            1, spread: node => machines ??= new TestMachines(node), level: ChainLevel.Safety);
         await using var _ = machines;
         LevelStatus.Of(cluster[0].System).Raise(ChainLevel.Resilience);
         await WriteAsync(cluster[0], "after");

@@ -381,9 +381,9 @@ public sealed class SqliteStoreTests : IDisposable
     public async Task A_newer_schema_is_refused_and_left_alone()
     {
         await Open().DisposeAsync();
-        Query("PRAGMA user_version=10");
+        Query("PRAGMA user_version=11");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 10, but this program supports 9", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 11, but this program supports 10", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -336,7 +336,7 @@ sealed class InstanceRun(
                 await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping);
             database.Unshare();
             var grace = instance.App.IsNodeStopping ? ProcessRules.TerminateMax
-                : _settings.StopTime ?? ProcessRules.DefaultStopTime;
+                : _settings.StopTime ?? AppProcess.DefaultStopTime;
             if (sandbox is not null)
                 await sandbox.TerminateAsync(grace, () => database.IsLost);
         }

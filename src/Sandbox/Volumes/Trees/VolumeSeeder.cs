@@ -21,8 +21,8 @@ sealed class VolumeSeeder(VolumeTree tree, VolumeSeed seed)
     /// <exception cref="Refusal">The folder exists, and so cannot take the files that it should.</exception>
     public void RequireNoConflict()
     {
-        if (seed.Taken is not null && !IsNeeded && OperatingSystem.IsLinux())
-            throw new Refusal(Refusal.Invalid, TakenFiles.Conflict(seed.Mount.Path));
+        if (seed.Taken is not null && !IsNeeded)
+            throw new Refusal(Refusal.Invalid, VolumeRules.HasFolder(seed.Mount.Path));
     }
 
     /// <summary>The kernel caches all but placeholders, and would not notice a change.</summary>

@@ -104,7 +104,7 @@ public sealed class DeployTokenFieldTests
         (nameof(AppLimits), "Fuel Time"),
         (nameof(FunctionSettings), "Runtime Handler Description Archive Name UrlCreatedAt Architecture Engine"),
         (nameof(AppProcess), "Release Archives Runtimes Platform Defaults Health Instances Idle PublicFlag"),
-        (nameof(AppProcess), "ImageReference"),
+        (nameof(AppProcess), "ImageReference MustAnswer Scratch StopTime"),
         (nameof(AppStack), "Choices Ignored"),
         (nameof(ComposeChoices), "Web IsWebGuessed Files EnvFiles Profiles SkipsBuild ShellVariables IsFromToken"),
         (nameof(ComposeChoices), "Referenced"),

@@ -19,6 +19,8 @@ sealed record AppProcess
     /// <summary>The default and the highest <c>limits.memory</c> of an instance.</summary>
     public const long DefaultMemoryBytes = 512 << 20, MemoryBytesMax = 64L << 30;
 
+    public static readonly TimeSpan DefaultStopTime = TimeSpan.FromSeconds(30);
+
     /// <summary>Null for an image's own command, or for an app that has only workers.</summary>
     public string? Web { get; init; }
 

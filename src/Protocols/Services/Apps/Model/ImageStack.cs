@@ -61,7 +61,7 @@ static class ImageStack
         var web = new StackService(AppProcess.WebType, reference)
         {
             IsApp = true,
-            StopGrace = process.StopTime ?? ProcessRules.DefaultStopTime,
+            StopGrace = process.StopTime ?? AppProcess.DefaultStopTime,
             Image = process.Image,
             Archives = process.Archives,
             Entrypoint = process.Web is { } line ? AppProcess.Shell(line) : null,

@@ -4,8 +4,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="live">The app as it runs now.</param>
 sealed class FileLoss(DeployedApp live)
 {
-    static readonly Dictionary<string, string> NoVariables = [];
-
     AppProcess Process => live.Manifest.Process!;
 
     /// <summary>Whether a stopped instance's machine keeps its files, since its version may start there again.
@@ -76,7 +74,7 @@ sealed class FileLoss(DeployedApp live)
             Manifest = manifest,
             Secrets = secrets,
         };
-        var specs = new ServiceSpecs(app, password: "", NoVariables, node: "");
+        var specs = new ServiceSpecs(app, password: "", aws: new Dictionary<string, string>(), node: "");
         // Only the registry fills in the grant.
         return specs.FingerprintOf(specs.Resolve(service with { Grant = null }));
     }

@@ -28,9 +28,6 @@ static class ProcessRules
     /// </summary>
     public static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>The default of <see cref="AppProcess.StopTime"/>.</summary>
-    public static readonly TimeSpan DefaultStopTime = TimeSpan.FromSeconds(30);
-
     /// <summary>The setting that needs <see cref="ChainLevel.Defaults"/>; null if there is none.</summary>
     public static string? NewSettingOf(AppManifest manifest) => manifest.Process switch
     {
