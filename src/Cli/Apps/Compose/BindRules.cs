@@ -20,8 +20,6 @@ sealed class BindRules(ComposeFolder folder)
     /// <summary>Files that mark the data folder of PostgreSQL, MySQL or MongoDB.</summary>
     static readonly string[] ServerData = ["PG_VERSION", "ibdata1", "WiredTiger"];
 
-    static readonly string[] DatabaseFiles = [".db", ".sqlite", ".sqlite3", ".rdb", ".aof"];
-
     readonly string[] _ignored = new SourceFolder(folder.Root).Read(IgnoreRules.FileName).Split('\r', '\n');
 
     /// <summary>Shipped files need no place in the volume unless some service can write to them.</summary>
@@ -41,7 +39,11 @@ sealed class BindRules(ComposeFolder folder)
     /// <inheritdoc cref="AppStack.Ignored"/>
     public string? Ignored(Diagnostics report)
     {
-        var text = string.Join('\n', IgnoreRules.Private.Concat(_ignored.Where(line => line is not ("" or ['#', ..]))));
+        // A database that an earlier deploy has uploaded must stay, even if the project no longer has it.
+        var unusual = folder.Databases.Where(static name => !DatabaseFiles.HasName(name))
+            .Select(static name => $"**/{string.Concat(name.Select(static one => $"\\{one}"))}");
+        var text = string.Join('\n', IgnoreRules.Private.Concat(DatabaseFiles.Patterns).Concat(unusual)
+            .Concat(_ignored.Where(line => line is not ("" or ['#', ..]))));
         if (text.Length <= StackRules.IgnoredCharsMax)
             return text;
         report.Warn(new(IgnoreRules.FileName, folder.Root), $"has more than {StackRules.IgnoredCharsMax} characters, "
@@ -78,10 +80,11 @@ sealed class BindRules(ComposeFolder folder)
             field.Refuse($"{source} holds the files of a database server ({marker}), which a later deploy would copy "
                 + $"over the live ones; list their folder in {IgnoreRules.FileName}, and load a dump instead");
         }
-        else if (files?.Find(DatabaseFiles) is { } database && !mount.IsReadOnly)
+        else if (files?.Entries is [{ Length: > 0 } only] && IsUnaskedDatabase(only, folder.Relative(path), mount))
         {
-            field.Warn($"whenever {database} in {source} has changed on your machine, a deploy may replace the live "
-                + $"file; list it in {IgnoreRules.FileName} unless you want that");
+            field.Refuse($"{source} is a database, which each deploy would copy over the live one; mount its folder "
+                + $"instead, or add to {IgnoreRules.FileName} either {folder.Relative(path)} to keep the file of an "
+                + $"earlier deploy, or !{folder.Relative(path)} to upload yours");
         }
         return new(mount with { Kind = MountKind.Bind, Source = PlaceOf(source, path, isOwn) }, source, files);
     }
@@ -117,7 +120,7 @@ sealed class BindRules(ComposeFolder folder)
     {
         try
         {
-            return Ships(field, source, path, mount) ? List(field, path) : null;
+            return Ships(field, source, path, mount) ? List(field, path, mount) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CliException)
         {
@@ -145,7 +148,10 @@ sealed class BindRules(ComposeFolder folder)
         return false;
     }
 
-    BoundFiles? List(Field field, string path)
+    bool IsUnaskedDatabase(TreeEntry entry, string name, ServiceMount mount) => !mount.IsReadOnly
+        && DatabaseFiles.Is(entry) && new IgnoreRules(_ignored).Decide(name, isFolder: false) is null;
+
+    BoundFiles? List(Field field, string path, ServiceMount mount)
     {
         var (rules, prefix) = (new IgnoreRules([.. IgnoreRules.Private, .. _ignored]), folder.Relative(path));
         var files = BoundFiles.List(ComposeFolder.Real(path), Omits);
@@ -162,7 +168,12 @@ sealed class BindRules(ComposeFolder folder)
             var omits = rules.Omits(name, entry.IsFolder);
             if (omits && entry.Info.Name == ".env")
                 field.Note($"{name} is not uploaded, unless {IgnoreRules.FileName} has the line !{name}");
-            return omits;
+            if (omits || !IsUnaskedDatabase(entry, name, mount))
+                return omits;
+            folder.Databases.Add(entry.Info.Name);
+            field.Note($"the database {name} is not uploaded, so that it replaces no live one, unless "
+                + $"{IgnoreRules.FileName} has the line !{name}");
+            return true;
         }
     }
 }

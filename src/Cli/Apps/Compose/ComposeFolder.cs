@@ -20,6 +20,9 @@ sealed class ComposeFolder(string root, IEnumerable<string> allowed, Diagnostics
     /// <inheritdoc cref="ComposeFlags.Contents"/>
     public Dictionary<string, byte[]> Contents { get; init; } = [];
 
+    /// <summary>The names of the database files that writable binds have left out.</summary>
+    public SortedSet<string> Databases { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Makes a path absolute, without following links.</summary>
     public static string Resolve(string path, string folder) => Path.TrimEndingDirectorySeparator(
         Path.GetFullPath(HomePath.Expand(path.Replace('\0', '?'), folder), Path.GetFullPath(folder)));

@@ -141,7 +141,7 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("image: bitnami/redis", "not the official")]
     public void Otherwise_redis_gets_a_warning(string keys, string reason)
     {
-        Write("shop/data/dump.rdb|REDIS");
+        Write("shop/data/dump.rdb|REDIS", "shop/.quilignore|!dump.rdb");
         var plan = Plan($"services: {{ cache: {{ {keys} }} }}");
         Assert.Contains(reason, string.Concat(plan.Warnings()));
         Assert.DoesNotContain("always", plan.Compose!.Services[0].Settings.Command ?? []);
