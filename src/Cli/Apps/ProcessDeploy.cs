@@ -32,7 +32,7 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
         }
         catch (NoBaseImageException) when (plan.WithoutImage is { } load)
         {
-            Log("the member cannot get that image, so the build starts again with its own Node.js");
+            Log("that image is not available, so the build starts again with the installed runtime");
             plan = load();
             return await AttemptAsync(folder, cancel);
         }
@@ -40,7 +40,8 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
 
     async Task<AppChangeView> AttemptAsync(BuildFolder folder, CancellationToken cancel)
     {
-        var printer = new PlanPrinter(context, parsed);
+        var (printer, stated) = (new PlanPrinter(context, parsed), new StatedDeploy(context, admin));
+        plan = await stated.AdaptAsync(plan, cancel);
         printer.SayRemarks(plan);
         if (Project.Recipe.IsSite)
             return await DeploySiteAsync(folder, cancel);
@@ -56,8 +57,9 @@ sealed class ProcessDeploy(CliContext context, ParseResult parsed, AdminClient a
             context.Say(parsed, isOnHosts ? $"no host of the pool {check.Pool} can run the app; {problem}"
                 : $"the app needs another node than this one: {problem}");
         }
+        await stated.StoreSecretsAsync(plan, cancel);
         using var stack = new StackBuilder(() => ImageImporter.For(context, parsed, check, Log), folder, Log);
-        var build = await BuildAsync(folder, stack, check, cancel);
+        var build = stated.Complete(plan, await BuildAsync(folder, stack, check, cancel), folder);
         var importedArchive = check.ImportsArchive && build.ArchiveName is not null;
         check = await CheckAsync(build, cancel);
         // Only the built image shows whether it needs a volume that no member can give it.

@@ -66,7 +66,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     {
         var plan = Plan(["app.py", "requirements.txt", ".python-version|3.13", "Dockerfile"]);
         Assert.True(plan is { Image: null, Project.Recipe: { Node: null, UsesImage: false }, Retry.IsUnmet: true });
-        Assert.Matches("Dockerfile is not used.*-o build=dockerfile", plan.Remarks[1]);
+        Assert.Matches("Dockerfile is not built.*-o build=dockerfile", plan.Remarks[1]);
         Assert.Matches("3.13, but 20.1.0 .*-o build=official uses python:3.13", plan.Remarks[2]);
         Assert.Equal("Dockerfile", Describe(plan.Retry.Load()));
     }

@@ -71,6 +71,10 @@ sealed partial record ProcessProject(
     /// <summary>The folder that its build copies.</summary>
     public SourceFolder Root => Recipe.RootOf(Source);
 
+    /// <summary>Whether it has a release command, or its app.conf declines one.</summary>
+    public bool NamesRelease => Draft.Process.Release is not null
+        || AppConf.TextIn(Draft.Conf ?? [], AppConf.FileName, "process", "release") is not null;
+
     [GeneratedRegex("[a-z0-9]+")]
     private static partial Regex Word();
 
@@ -150,6 +154,13 @@ sealed partial record ProcessProject(
             throw new CliException(ExitCode.Usage, "NoFile", $"{source.Root} cannot be read: {e.Message}");
         }
     }
+
+    /// <exception cref="Refusal">The draft is invalid, or its app.conf does not fit it.</exception>
+    public ProcessProject With(ProcessBuild draft) => this with
+    {
+        Draft = draft,
+        Manifest = OutboundChoice.Apply(null, draft.Resolve(live: null, AppConf.Parse, Flags.IsOpenByDefault)),
+    };
 
     /// <summary>What the copy leaves out. Without a build, it needs the dependencies that are installed.</summary>
     public IgnoreRules Ignored() => IgnoredIn(Root, Flags, new CommittedEnvFiles(this).Patterns);

@@ -41,7 +41,8 @@ sealed partial class ProjectSurvey(SourceFolder source, DeployFlags flags)
         => ServiceSource().Matches(File.ReadAllText(composeFile)) is [_, ..] sources
             && sources.All(static one => one.Groups[1].Value == "image"
                 && DatabaseImage().IsMatch(one.Groups["value"].Value))
-            && new ProjectSurvey(new(Path.GetDirectoryName(composeFile)!), flags).Infer() is { IsSite: false };
+            && new SourceFolder(Path.GetDirectoryName(composeFile)!) is var folder
+            && (OtherLanguages.In(folder) is not null || new ProjectSurvey(folder, flags).Infer() is { IsSite: false });
 
     /// <summary>For a project that names its command.</summary>
     public Recipe Declared() => new() { Node = NeedsWorkspace ? new(_package, Workspace) : null };

@@ -5,10 +5,12 @@ using QuilActors.Sandbox;
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Chooses between a folder's Dockerfile, the installed runtime, an official image and a static site. A
-/// project that 0.6.0 could run is built as it was then. Any other one is built from its Dockerfile, if it has one.
-/// </summary>
+/// project with a web command is built from source, unless its Dockerfile does more. Any other one is built from its
+/// Dockerfile, if it has one.</summary>
 sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> shell)
 {
+    static readonly string[] ImageTools = ["docker", "podman", "buildah"];
+
     readonly SourceFolder _source = new(ProcessProject.FolderOf(path));
     readonly LocalTools _tools = new(shell("PATH") ?? Programs.SearchPath);
     readonly List<string> _remarks = [];
@@ -16,6 +18,9 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
     /// <summary>A developer's machine need not have the runtimes of the members, nor a tool that builds images.
     /// </summary>
     bool IsOnMember => shell(GeneratedVariables.Seed) is not null;
+
+    /// <summary>Whether an earlier attempt could not get the base image of the Dockerfile.</summary>
+    bool LacksBaseImage { get; init; }
 
     bool MayChoose => flags is { Method: BuildMethod.Auto, SkipsBuild: false };
 
@@ -29,7 +34,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
     {
         try
         {
-            return Detect();
+            return Detect()?.WithStatements();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -67,6 +72,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (flags.Method == BuildMethod.Auto && survey.NestedDockerfiles() is [var only]
             && survey.NestedProjects() is [_])
             return FromDockerfile(only);
+        if (OtherLanguages.In(_source) is { } language)
+            throw CannotBuild(language);
         if (!Toolchain.All(_source).Any(static one => one.Matches) && survey.NestedProjects() is [var first, ..] all)
         {
             throw new CliException(ExitCode.NotFound, "NoFile",
@@ -95,6 +102,13 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         $"name one with {Advise(BuildFlags.Image, files.FirstOrDefault("FOLDER/Dockerfile"))}, "
             + $"or return to {Advise(BuildMethod.Auto)}");
 
+    CliException CannotBuild(string language) => new(ExitCode.Usage, "Settings",
+        $"the project is written in {language}, for which there are no build steps",
+        (Dockerfile is null ? "add a Dockerfile" : $"build its {Dockerfile} with {Advise(BuildMethod.Dockerfile)}")
+            + $", or set `build` and `process.web` in {AppConf.FileName}"
+            + (ComposeReader.FindIn(_source.Root) is null ? ""
+                : $"; add a database with {Advise("--with", "postgres")}"));
+
     void Remark(string text) => _remarks.Add($"note: {text}");
 
     /// <summary>For an app that its app.conf describes.</summary>
@@ -109,7 +123,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
             ?? (file == Dockerfile ? null : ProcessProject.NameFrom(Path.GetFileName(_source.Root)));
         var image = file == Dockerfile ? _source.Root : _source.PathOf(file);
         if (cause != "" && Path.GetFileName(ComposeReader.FindIn(_source.Root)) is { } compose)
-            Remark($"{compose} is not used for the folder's own app; {Advise(BuildFlags.File, compose)} deploys it");
+            Remark($"{compose} is not deployed beside the app; {Advise(BuildFlags.File, compose)} deploys it");
         return DeployPlan.LoadImage(path, flags with { Image = image, Name = name }) is not { } plan ? null : plan with
         {
             Remarks =
@@ -123,9 +137,18 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
 
     DeployPlan? FromOwnApp(ProjectSurvey survey)
     {
+        var plain = ProcessProject.Load(path, flags)!;
+        if (plain.Build is null && !flags.SkipsBuild && OtherLanguages.In(_source) is { } language
+            && OtherLanguages.NeedsBuild(_source, plain.Manifest.Process!.Web ?? ""))
+            return MayChoose && PrefersDockerfile ? FromDockerfile(Dockerfile!) : throw CannotBuild(language);
+        if (MayChoose && !LacksBaseImage && flags.Context is null && PrefersDockerfile
+            && DockerfileStatements.Advantage(plain) is { } advantage && Array.Exists(ImageTools, _tools.Has))
+        {
+            return FromDockerfile(Dockerfile!, $", which is used because {advantage}")! with
+            { WithoutImage = () => new BuildChooser(path, flags, shell) { LacksBaseImage = true }.Choose()! };
+        }
         // A project with a build command of its own was deployed without its workspace.
-        var recipe = ProcessProject.Load(path, flags)!.Build is null || flags.Context is not null
-            ? survey.Declared() : new();
+        var recipe = plain.Build is null || flags.Context is not null ? survey.Declared() : new();
         if (recipe.Node is not null && MayChoose && flags.Context is null && PrefersDockerfile)
             return FromDockerfile(Dockerfile!);
         if (recipe.Node is null && survey.Workspace is { } workspace && flags is { Context: null, SkipsBuild: false })
@@ -184,7 +207,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (cause is not null || flags.Method == BuildMethod.Official)
             project = project with { Recipe = recipe with { UsesImage = true } };
         if (Dockerfile is { } unused && flags.Method == BuildMethod.Auto)
-            Remark($"{unused} is not used for the folder's own app; {Advise(BuildMethod.Dockerfile)} builds it");
+            Remark($"{unused} is not built for the folder's own app; {Advise(BuildMethod.Dockerfile)} builds it");
         if (project.Recipe.UsesImage)
         {
             var images = List(OfficialImage.Check(project, toolchains).Select(static one => one.Image));

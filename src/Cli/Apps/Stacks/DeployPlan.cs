@@ -19,8 +19,11 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
     /// <summary>Null if a build that fails is not repeated in an image.</summary>
     public BuildRetry? Retry { get; init; }
 
-    /// <summary>Gives the plan for a member that cannot get the official image; null if that ends the deploy.</summary>
+    /// <summary>Gives the plan for a machine that cannot get the base image; null if that ends the deploy.</summary>
     public Func<DeployPlan>? WithoutImage { get; init; }
+
+    /// <summary>What the project's own files have added to it; null for a stack, a site or a foreign image.</summary>
+    public StatedProject? Stated { get; init; }
 
     /// <summary>The absolute path of the project's folder.</summary>
     public static string FolderOf(string path, ComposeFlags compose) => FilesOf(path, compose) is [var first, ..]
@@ -45,7 +48,7 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         if (IsCompose(path, flags, compose))
             return LoadCompose(folder, flags, compose, shell);
         return flags.Image is null ? new BuildChooser(path, flags, shell).Choose()
-            : flags.Method is BuildMethod.Auto or BuildMethod.Dockerfile ? LoadImage(path, flags)
+            : flags.Method is BuildMethod.Auto or BuildMethod.Dockerfile ? LoadImage(path, flags)?.WithStatements()
             : throw new CliException(ExitCode.Usage, "Usage", $"{BuildFlags.Build} contradicts {BuildFlags.Image}");
     }
 
@@ -79,8 +82,34 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         return new(project, Image: build) { Remarks = (seen, home) is (".", ".") ? [] : [remark] };
     }
 
-    public List<string> Warnings() => Compose?.Report.Warnings()
-        ?? (Image is ImageSource.Registry(var name) && EarlyAnswers.WarningOf(new("", name)) is { } one ? [one] : []);
+    /// <summary>Adds what the project's files say about its data and its commands.</summary>
+    public DeployPlan WithStatements()
+    {
+        var isOwnImage = Image is ImageSource.Build { Context: var context, Dockerfile: var file }
+            && Project.Source.Folder(Path.GetDirectoryName(Path.Combine(context, file ?? "Dockerfile"))!)
+                == Project.Source;
+        if (Stated is not null || Project.Recipe.IsSite || (Project.Flags.Image is not null && !isOwnImage))
+            return this;
+        try
+        {
+            var stated = new StatedProject(Project, isOwnImage);
+            return this with { Project = stated.Project, Stated = stated };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Usage, "NoFile", $"{Project.Source.Root} cannot be read: {e.Message}");
+        }
+    }
+
+    /// <summary>The remarks, and then what was taken from the project's files.</summary>
+    public IEnumerable<string> AllRemarks() => Remarks.Concat(Stated?.Remarks() ?? []);
+
+    public List<string> Warnings() =>
+    [
+        .. Compose?.Report.Warnings() ?? [],
+        .. Image is ImageSource.Registry(var name) && EarlyAnswers.WarningOf(new("", name)) is { } one
+            ? [one] : WithheldSecrets.Warnings(this),
+    ];
 
     public List<string> Notes()
     {
@@ -90,7 +119,7 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
             var remedy = Project.Flags.Advice.IsOnMember ? $"use {Project.Flags.Advice.Flag(BuildFlags.File, file)}"
                 : "name it";
             return file is not null && Project.Flags.Image is null
-                ? [$"{file} is not used, because the folder has an app of its own; to deploy the file, {remedy}"] : [];
+                ? [$"{file} is not deployed, because the folder has an app of its own; to deploy it, {remedy}"] : [];
         }
         var named = Compose.Services.SelectMany(static service => service.Settings.Environment.Keys);
         var notes = Compose.Report.Notes();

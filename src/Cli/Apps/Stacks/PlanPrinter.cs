@@ -48,7 +48,7 @@ sealed class PlanPrinter(CliContext context, ParseResult parsed)
 
     public void SayRemarks(DeployPlan plan)
     {
-        foreach (var remark in plan.Remarks)
+        foreach (var remark in plan.AllRemarks())
             context.Say(parsed, remark);
         plan.Notes().ForEach(note => context.Say(parsed, $"note: {note}"));
         plan.Warnings().ForEach(warning => context.Complain($"warning: {warning}"));

@@ -32,7 +32,7 @@ sealed record PlanView(
             (process.Tcp ?? []).ToDictionary(static one => one.Port, static one => $"{one.Target}"),
             manifest.Outbound, commands, process.HasOwnCode ? VolumeRules.PathsOf(process) : [],
             [.. services.Select(service => ServicePlanView.Of(service, plan, mask))], plan.Warnings(),
-            [.. plan.Remarks, .. plan.Notes()]);
+            [.. plan.AllRemarks(), .. plan.Notes()]);
     }
 }
 

@@ -21,7 +21,7 @@ public sealed class DeployPlanTests : ComposeTest
         Assert.NotNull(Plan(App("ports: [80]")).Compose);
         Write(Server);
         Assert.True(Plan() is { Compose: null, Image: null });
-        Assert.StartsWith("compose.yaml is not used", Assert.Single(Plan().Notes()));
+        Assert.StartsWith("compose.yaml is not deployed", Assert.Single(Plan().Notes()));
     }
 
     [Fact]

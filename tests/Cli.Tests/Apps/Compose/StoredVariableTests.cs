@@ -60,6 +60,21 @@ public sealed class StoredVariableTests : ComposeTest
         Assert.Contains(plan.Warnings(), one => one.Contains("secret set shop KEY --build", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("TOKEN VITE_KEY", "Procfile|web: serve $KEY", ".npmrc|//registry/:_authToken=${TOKEN}")]
+    [InlineData("KEY TOKEN", "Dockerfile|FROM a\nARG KEY OPEN\nRUN --mount=type=secret,id=token a")]
+    [InlineData("KEY", "Dockerfile|FROM a\nARG KEY TOKEN",
+        "compose.yaml|services: { a: { build: { args: [TOKEN=own] }, ports: [80] } }")]
+    public void The_log_names_a_secret_that_the_build_refers_to_and_does_not_get(string names, params string[] files)
+    {
+        Write([.. files.Select(file => $"shop/{file}")]);
+        _withheld["KEY"] = _withheld["TOKEN"] = _withheld["VITE_KEY"] = _forSteps["OPEN"] = "a";
+        Flags = new();
+
+        Assert.Equal(names.Split(' ').Select(name => $"quil app secret set shop {name} --build"),
+            Plan(flags: OnMember).Warnings().Select(one => one.Split('`')[1]));
+    }
+
     [Fact]
     public void A_missing_variable_names_the_remedy_that_a_member_has() => Assert.Contains(
         "`quil app secret set shop KEY`",
