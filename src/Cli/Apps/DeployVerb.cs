@@ -105,7 +105,8 @@ static class DeployVerb
             }
             var plan = isCompose && !flags.IsDryRun && !parsed.GetValue(reset)
                 ? await new KeptFlags(path, flags, compose, context.Environment).LoadAsync(
-                    app => FindChoicesAsync(context, parsed, app, cancel), line => context.Say(parsed, line))
+                    app => FindChoicesAsync(context, parsed, app, cancel), line => context.Say(parsed, line),
+                    app => ListVariablesAsync(context, parsed, app, cancel))
                 : DeployPlan.Load(path, flags, compose, context.Environment);
             // On a member, the build decides the name of a Wasm app or a site.
             flags = context.IsInBuild ? flags with { Name = null } : flags;
@@ -148,6 +149,13 @@ static class DeployVerb
             // A node of 0.5.0 lacks the route. A lack of rights is explained by the deploy itself.
             return new();
         }
+    }
+
+    static async Task<IReadOnlyList<VariableView>> ListVariablesAsync(
+        CliContext context, ParseResult parsed, string app, CancellationToken cancel)
+    {
+        using var admin = context.Admin(parsed);
+        return await StatedDeploy.ListVariablesAsync(admin, app, cancel);
     }
 
     static async Task<bool> PrefersMemberAsync(

@@ -13,6 +13,9 @@ sealed record ComposeProject(
 {
     public required ComposeChoices Choices { get; init; }
 
+    /// <summary>The variables that its files refer to, and that are missing or empty.</summary>
+    public IReadOnlyList<string> Unset { get; init; } = [];
+
     /// <inheritdoc cref="AppStack.Ignored"/>
     public string? Ignored { get; init; }
 

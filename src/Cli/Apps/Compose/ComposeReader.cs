@@ -16,7 +16,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     ];
 
     readonly Diagnostics _report = new() { Advice = deploy.Advice };
-    readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal);
+    readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal), _unset = new(StringComparer.Ordinal);
 
     /// <summary>Null unless a member builds it.</summary>
     string? Seed => shell(GeneratedVariables.Seed);
@@ -35,7 +35,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         var loader = new ComposeLoader(folder, _report, Stored) { AcceptsTemplates = Seed is not null };
         var given = WithGenerated(loader.WithEnvFiles(Stored.Over(FromShell), Absolute(flags.EnvFiles, "."), home));
         var files = FindFiles(folder, given);
-        var (tree, variables) = loader.Load(files, given);
+        var (tree, variables) = loader.Load(files, NotingUnset(given));
         var root = new Field(tree, "", tree.At, _report);
         var active = ActiveServices(root["services"], variables);
         var reader = new ServiceReader(root, folder, loader)
@@ -58,6 +58,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
             files.ConvertAll(folder.NameOf), services, web, mountsConf, loader.Interpolator.Inserted, _report)
         {
             Choices = ChoicesIn(folder) with { IsWebGuessed = chosen is null },
+            Unset = [.. _unset],
             Ignored = new BindRules(folder).Ignored(_report),
         };
         Check(project.Draft(), root["services"]);
@@ -130,6 +131,14 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
 
     Variables WithGenerated(Variables given) => Seed is not { } seed ? given
         : name => given(name) ?? GeneratedVariables.ValueOf(name, seed, shell(GeneratedVariables.Url));
+
+    Variables NotingUnset(Variables given) => name =>
+    {
+        var value = given(name);
+        if (value is null or "")
+            _unset.Add(name);
+        return value;
+    };
 
     string? FromShell(string name)
     {

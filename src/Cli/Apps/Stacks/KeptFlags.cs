@@ -15,7 +15,10 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
     bool IsInBuild => shell(GeneratedVariables.Seed) is not null;
 
     /// <param name="find">Gets the choices of an app's live version.</param>
-    public async Task<DeployPlan> LoadAsync(Func<string, Task<ComposeChoices>> find, Action<string> say)
+    /// <param name="list">Gets an app's stored variables.</param>
+    public async Task<DeployPlan> LoadAsync(
+        Func<string, Task<ComposeChoices>> find, Action<string> say,
+        Func<string, Task<IReadOnlyList<VariableView>>> list)
     {
         // The project may be invalid only for lack of those flags.
         var plan = Try(LoadAsTyped);
@@ -35,9 +38,15 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
         {
             RequireUsable(name, kept, line);
             say($"keeping {line} from the last deploy; {flags.Advice.Flag(ResetOption)} drops them");
-            plan = LoadWith(name, kept);
+            plan = LoadWith(name, kept, shell);
         }
         plan ??= LoadAsTyped();
+        if (!IsInBuild && !flags.IsForced && LostValues.Candidates(plan, live) is [_, ..])
+        {
+            new LostValues(plan, (variable, value)
+                => Try(() => LoadWith(name, kept, one => one == variable ? value : shell(one))))
+                .RequireNone(live, await list(name));
+        }
         if (live.ShellVariables.Where(IsUnset).ToList() is [_, ..] unset)
         {
             plan.Compose!.Report.Warn(new(plan.Compose.Files[0], _folder),
@@ -73,7 +82,7 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
 
     DeployPlan LoadAsTyped() => DeployPlan.LoadCompose(_folder, flags, _given, shell);
 
-    DeployPlan LoadWith(string name, ComposeChoices kept)
+    DeployPlan LoadWith(string name, ComposeChoices kept, Func<string, string?> variables)
     {
         var compose = _given with
         {
@@ -83,7 +92,7 @@ sealed class KeptFlags(string path, DeployFlags flags, ComposeFlags typed, Func<
             Profiles = [.. _given.Profiles, .. kept.Profiles],
         };
         return DeployPlan.LoadCompose(
-            _folder, flags with { Name = name, SkipsBuild = flags.SkipsBuild || kept.SkipsBuild }, compose, shell);
+            _folder, flags with { Name = name, SkipsBuild = flags.SkipsBuild || kept.SkipsBuild }, compose, variables);
     }
 
     public string? FindName() => _given.Files is [] && ComposeReader.FindIn(_folder) is null ? null

@@ -11,6 +11,7 @@ public sealed class KeptFlagTests : ComposeTest
     const string Admin = "  admin: { image: adminer, ports: [81] }\n";
 
     readonly List<string> _said = [];
+    readonly List<VariableView> _stored = [];
 
     [Fact]
     public async Task A_later_deploy_keeps_each_flag_that_it_does_not_replace()
@@ -82,7 +83,39 @@ public sealed class KeptFlagTests : ComposeTest
         Assert.False((await LoadAsync(live)).Project.Flags.SkipsBuild);
     }
 
-    Task<DeployPlan> LoadAsync(ComposeChoices live, ComposeFlags? typed = null, string? path = null)
-        => new KeptFlags(path ?? Shop, new(), typed ?? new(), Exported.GetValueOrDefault)
-            .LoadAsync(name => Task.FromResult(name == "shop" ? live : new()), _said.Add);
+    [Theory]
+    [InlineData("environment: ['URL=db://app:${KEY}@db']", true)]
+    [InlineData("command: 'run ${KEY:-development}'", true)]
+    [InlineData("environment: ['URL=db://app:${KEY}@db']", false)]
+    [InlineData("environment: ['KEY=${KEY}']", false)]
+    public async Task A_local_deploy_does_not_empty_a_reference_that_has_a_value(string line, bool isStored)
+    {
+        Write("shop/compose.yaml|" + App("ports: [80]", line));
+        var live = new ComposeChoices { Referenced = ["KEY"], ShellVariables = isStored ? [] : ["KEY"] };
+        _stored.Add(new(isStored ? "KEY" : "OTHER", VariableSurvey.Listed, ForApp: true, ForBuilds: false));
+
+        var refused = await Assert.ThrowsAsync<CliException>(() => LoadAsync(live));
+
+        Assert.Contains("would lose its values of KEY", refused.Message);
+        Assert.Equal(isStored, refused.Hint!.Contains("--remote", StringComparison.Ordinal));
+        await LoadAsync(live, flags: new() { IsForced = true });
+        Write("shop/.env|KEY=own");
+        await LoadAsync(live);
+    }
+
+    [Fact]
+    public async Task A_secret_that_the_node_delivers_and_a_variable_that_never_had_a_value_are_no_loss()
+    {
+        Write("shop/compose.yaml|" + App("ports: [80]", "environment: [KEY, 'A=${NONE}']")
+            + "  db: { image: db, environment: ['KEY=${KEY}'] }");
+        _stored.Add(new("KEY", VariableSurvey.Listed, ForApp: true, ForBuilds: false));
+
+        Assert.NotNull((await LoadAsync(new() { Referenced = ["KEY", "NONE"] })).Compose);
+    }
+
+    Task<DeployPlan> LoadAsync(
+        ComposeChoices live, ComposeFlags? typed = null, string? path = null, DeployFlags? flags = null)
+        => new KeptFlags(path ?? Shop, flags ?? new(), typed ?? new(), Exported.GetValueOrDefault).LoadAsync(
+            name => Task.FromResult(name == "shop" ? live : new()), _said.Add,
+            _ => Task.FromResult<IReadOnlyList<VariableView>>(_stored));
 }
