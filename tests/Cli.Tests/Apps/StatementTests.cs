@@ -3,6 +3,7 @@ using System.IO.Compression;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
 using QuilActors.Host.Apps;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;
@@ -34,6 +35,7 @@ public sealed class StatementTests : ProjectFolderTest
     [InlineData("/data", Node, "fly.toml|[mounts]\nsource = 'data'\ndestination = '/data'")]
     [InlineData("/a /b", Node, "fly.toml|[[mounts]]\ndestination = '/a'\n[[mounts]]\ndestination = '/b'")]
     [InlineData("database", Django, Default)]
+    [InlineData("/app/var", Django, "shop/settings.py|NAME = BASE_DIR / 'var' / 'db.sqlite3'")]
     [InlineData("/app/media", Django, "shop/settings.py|MEDIA_ROOT = os.path.join(BASE_DIR, 'media')")]
     [InlineData("postgres redis", Django, Default + "\ndj_database_url.config()", Heroku)]
     [InlineData("/app/storage", "Gemfile", "bin/rails", Rails + "  database: storage/production.sqlite3")]

@@ -7,7 +7,7 @@ static partial class DatabaseFiles
 {
     /// <summary>Their usual names, as ignore patterns.</summary>
     public static readonly string[] Patterns =
-        ["*.db", "*.sqlite", "*.sqlite3", "*.rdb", "*.aof", "*.aof.manifest", "*-wal", "*-shm", "*-journal"];
+        ["*.db", "*.sqlite", "*.sqlite3", "*.rdb", "*.aof", "*.aof.manifest", "*.db-*", "*.sqlite-*", "*.sqlite3-*"];
 
     const int PageBytesMin = 512;
 
@@ -21,6 +21,8 @@ static partial class DatabaseFiles
     {
         if (entry.Info is not FileInfo || entry.LinkTarget is not null)
             return false;
+        if (entry.Info.FullName is [.. var main, '-', 'w', 'a', 'l'] && File.Exists(main))
+            return Is(new(main, new FileInfo(main)));
         return entry.Info.Extension == ".db" ? entry.Length == 0 || HeadOf(entry).Contains((byte)0)
             : HasName(entry.Info.Name) || (entry.Length > 0 && entry.Length % PageBytesMin == 0
                 && HeadOf(entry).AsSpan().StartsWith("SQLite format 3\0"u8));

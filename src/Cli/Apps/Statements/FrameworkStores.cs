@@ -23,8 +23,8 @@ sealed partial class FrameworkStores(ProjectLayout layout, AppFacts facts)
         + """\s*["'](?<path>[\w/-]*\w)/?["']\)*\s*$""", RegexOptions.Multiline)]
     private static partial Regex MediaRoot();
 
-    [GeneratedRegex("""BASE_DIR\s*[/,]\s*["'](?<path>[\w/.-]+\.(sqlite3?|db))["']""")]
-    private static partial Regex OtherDjangoFile();
+    [GeneratedRegex("""BASE_DIR(\s*[/,]\s*["'](?<part>[\w/.-]+)["'])+|["'](?<part>/[\w/.-]+)["']""")]
+    private static partial Regex DjangoPath();
 
     [GeneratedRegex(@"^production:.*\n(([ \t].*)?\n)*", RegexOptions.Multiline)]
     private static partial Regex Production();
@@ -60,16 +60,17 @@ sealed partial class FrameworkStores(ProjectLayout layout, AppFacts facts)
                 && !file.Contains("test", StringComparison.Ordinal)).Select(Source.Read)), "");
         var (migration, readsUrl) = (Migration(Origin, "python3 manage.py migrate --noinput"),
             UrlSetting().IsMatch(settings));
-        var file = settings.Contains(DjangoFile, StringComparison.Ordinal) ? DjangoFile
-            : OtherDjangoFile().Match(settings).Groups["path"].Value;
-        if (file != "" && !(readsUrl && facts.HasSqlServer))
+        var file = DjangoPath().Matches(settings).Select(static one => string.Join('/', one.Groups["part"].Captures))
+            .FirstOrDefault(static path => DatabaseFiles.HasName(path) && path != DatabasePath)
+            ?? (settings.Contains(DjangoFile, StringComparison.Ordinal) ? DjangoFile : null);
+        if (file is not null && !(readsUrl && facts.HasSqlServer))
         {
             // The build links the usual file to the database.
             var store = (file == DjangoFile && !layout.IsImage) || readsUrl ? new Statement.Database(Origin)
                 : layout.KeepFile(Origin, file);
             yield return store with { Dependents = migration };
         }
-        if (MediaRoot().Match(settings).Groups["path"].Value is [_, ..] media && !layout.HasCode(media.TrimStart('/')))
+        if (MediaRoot().Match(settings).Groups["path"].Value is [_, ..] media)
             yield return layout.KeepOwn(Origin, media);
     }
 

@@ -60,10 +60,6 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
         return parts.Count == 0 ? null : $"/{string.Join('/', parts.Reverse())}";
     }
 
-    /// <summary>Whether a folder of the project has code, which a volume would hide from later deploys.</summary>
-    public bool HasCode(string folder) => Directory.Exists(Source.PathOf(folder))
-        && Source.Folder(folder).Find("*", depth: 2).Exists(static file => CodeFiles.Contains(Path.GetExtension(file)));
-
     /// <summary>The project's own name for a path of its image; null if it lies elsewhere.</summary>
     public string? InProject(string path) => ImageFolders.FirstOrDefault(one => VolumeFolders.Covers([one], path))
         is { } folder ? $".{path[folder.Length..]}" : null;
@@ -99,10 +95,7 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
                 + $"keep a folder in it with {Advice.Flag("--volume", $"{kept}/data")}")];
         }
         if (own is not null && HasCode(own))
-        {
-            return [new Statement.Unused(origin, $"{kept} is not kept, because a volume would hide later changes of "
-                + $"its code; keep it with {Advice.Flag("--volume", kept)}")];
-        }
+            return [WithCode(origin, kept)];
         // A version from source has archives, and no image.
         if (!IsImage && VolumeFolders.BrokenRule(kept, new() { Archives = [new("", "", 0)] }) is not null)
             return [new Statement.Unused(origin, $"{path} can be kept only in an image, as with {DockerfileFlag}")];
@@ -119,7 +112,7 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
     /// <summary>Keeps a folder of the project in which a framework stores data.</summary>
     public Statement KeepOwn(string origin, string folder)
         => (folder is ['/', ..] || Root is not null) && Resolve(folder, Root ?? "") is { } path
-            ? new Statement.Volume(origin, path)
+            ? folder is not ['/', ..] && HasCode(folder) ? WithCode(origin, path) : new Statement.Volume(origin, path)
             : new Statement.Unused(origin, $"{folder} is not kept, because the Dockerfile has no WORKDIR; name its "
                 + $"path in the image with {Advice.Flag("--volume", "PATH")}");
 
@@ -140,4 +133,10 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
     /// <summary>Whether a folder of the project is missing, or has only databases.</summary>
     public bool HasOnlyData(string folder) => Source.Folder(folder) is var inner && inner != Source
         && (!Directory.Exists(inner.Root) || inner.Find("*", depth: 2).TrueForAll(DatabaseFiles.HasName));
+
+    bool HasCode(string folder) => Directory.Exists(Source.PathOf(folder))
+        && Source.Folder(folder).Find("*", depth: 2).Exists(static file => CodeFiles.Contains(Path.GetExtension(file)));
+
+    Statement.Unused WithCode(string origin, string path) => new(origin, $"{path} is not kept, because a volume would "
+        + $"hide later changes of its code; keep it with {Advice.Flag("--volume", path)}");
 }
