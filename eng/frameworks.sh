@@ -159,7 +159,7 @@ start_network() { # prefix of the command...
 
 deploy() {
   local before flags=(--public)
-  case $app in django | better-sqlite3 | efcore) flags+=(--database) ;; esac
+  case $app in better-sqlite3 | efcore) flags+=(--database) ;; esac
   mkdir "$work/$app"
   (cd "$work/$app"; "create_$app")
   before=$(fingerprint)

@@ -176,6 +176,8 @@ public sealed class StatementTests : ProjectFolderTest
 
     [Theory]
     [InlineData("Java (pom.xml)", "pom.xml", "compose.yaml|services:\n  db:\n    image: postgres:17")]
+    [InlineData("Java (pom.xml)", "pom.xml",
+        """compose.yaml|{"services": {"db": {"image": "mysql"}, "ui": {"image": "adminer", "ports": [80]}}}""")]
     [InlineData("Java (build.gradle)", "build.gradle", "Procfile|web: java -jar build/libs/shop.jar")]
     [InlineData("Rust (Cargo.toml)", "Cargo.toml", "web/package.json")]
     [InlineData("Elixir (mix.exs)", "mix.exs")]

@@ -30,19 +30,23 @@ sealed partial class ProjectSurvey(SourceFolder source, DeployFlags flags)
     public bool NeedsWorkspace => Workspace is { } workspace && !flags.SkipsBuild && (flags.Context is { } chosen
         ? source.Folder(chosen) == workspace.Root : workspace.IsNeededBy(_package));
 
-    [GeneratedRegex(@"^\s*(image|build|include|extends)\s*:(?<value>.*)", RegexOptions.Multiline)]
-    private static partial Regex ServiceSource();
-
-    [GeneratedRegex(@"\b(postgres(ql)?|postgis|pgvector|mysql|mariadb|mongo|redis|valkey)([:""'\s]|$)")]
+    [GeneratedRegex(@"\b(postgres(ql)?|postgis|pgvector|mysql|mariadb|mongo|redis|valkey)([:@}]|$)")]
     private static partial Regex DatabaseImage();
 
-    /// <summary>Whether a Compose file only gives developers the databases for the app beside it.</summary>
+    [GeneratedRegex(@"\b(kafka|zookeeper|rabbitmq|elasticsearch|memcached|minio|localstack|mailhog|mailpit|adminer"
+        + "|pgadmin4|phpmyadmin|mongo-express)([:@}]|$)")]
+    private static partial Regex ToolImage();
+
+    /// <summary>Whether a Compose file only gives developers the databases for the app beside it. Beside a language
+    /// without build steps, their usual tools must not be taken for the app either.</summary>
     public static bool HasOnlyDatabases(string composeFile, DeployFlags flags)
-        => ServiceSource().Matches(File.ReadAllText(composeFile)) is [_, ..] sources
-            && sources.All(static one => one.Groups[1].Value == "image"
-                && DatabaseImage().IsMatch(one.Groups["value"].Value))
-            && new SourceFolder(Path.GetDirectoryName(composeFile)!) is var folder
-            && (OtherLanguages.In(folder) is not null || new ProjectSurvey(folder, flags).Infer() is { IsSite: false });
+    {
+        var folder = new SourceFolder(Path.GetDirectoryName(composeFile)!);
+        var isOther = OtherLanguages.In(folder) is not null;
+        return ImagesIn(composeFile) is [_, ..] images
+            && images.TrueForAll(one => DatabaseImage().IsMatch(one) || (isOther && ToolImage().IsMatch(one)))
+            && (isOther || new ProjectSurvey(folder, flags).Infer() is { IsSite: false });
+    }
 
     /// <summary>For a project that names its command.</summary>
     public Recipe Declared() => new() { Node = NeedsWorkspace ? new(_package, Workspace) : null };
@@ -97,6 +101,26 @@ sealed partial class ProjectSurvey(SourceFolder source, DeployFlags flags)
             .Select(static file => file[..file.LastIndexOf('/')]).Distinct()
             .Order(StringComparer.Ordinal).Take(ShownMax),
     ];
+
+    /// <summary>A service that is built, or comes from elsewhere, has an empty name.</summary>
+    static List<string> ImagesIn(string composeFile)
+    {
+        try
+        {
+            var documents = new YamlReader(new()).Read(File.ReadAllText(composeFile), new(composeFile, ""));
+            return documents.Exists(static one => one["include"] is not null) ? [] :
+            [
+                .. documents.SelectMany(static one => (one["services"] as YamlMap)?.Entries.Values ?? [])
+                    .Select(static one => (one["build"] ?? one["extends"], one["image"])
+                        is (null, YamlScalar { Text: { } image }) ? image : ""),
+            ];
+        }
+        catch (CliException)
+        {
+            // Deploying the file reports its mistake.
+            return [];
+        }
+    }
 
     static bool IsOwn(string file) => file.Split('/') is [_, _, ..] parts && !parts.Contains(NodeToolchain.Modules);
 

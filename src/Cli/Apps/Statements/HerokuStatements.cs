@@ -35,7 +35,7 @@ sealed class HerokuStatements(ProjectLayout layout, AppFacts facts)
         }
     }
 
-    static Statement Unused(string text) => new Statement.Unused(FileName, text);
+    static Statement.Unused Unused(string text) => new(FileName, text);
 
     static JsonElement At(JsonElement parent, string key)
         => parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(key, out var child) ? child : default;
