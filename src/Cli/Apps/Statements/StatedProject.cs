@@ -99,7 +99,7 @@ sealed partial class StatedProject
                     $"by {statement.Origin}, the app keeps data on its disk, which several instances cannot share",
                     $"remove process.instances from {AppConf.FileName}, or add `{key} = off` to do without that data");
             }
-            return Skip(statement, $"a setting is not used: {invalid.Message.Split(": ", 2)[^1]}");
+            return Skip(statement, $"a setting is not used: {invalid.Message}");
         }
     }
 
