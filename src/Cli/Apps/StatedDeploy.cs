@@ -29,11 +29,13 @@ sealed class StatedDeploy(CliContext context, AdminClient admin)
             return plan;
         var (plain, draft) = (stated.Plain, plan.Project.Draft);
         var names = Seed is not null ? [] : await ListVariablesAsync(admin, draft.Name, cancel);
+        var route = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plain.Flags.Pool)
+            .With(AppRoutes.DiscardFiles, true);
         AppCheckView? live = null;
         try
         {
-            live = await admin.CallAsync(AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plain.Flags.Pool),
-                draft with { Process = draft.Process with { Stack = plain.Draft.Process.Stack } }, cancel);
+            live = await admin.CallAsync(
+                route, draft with { Process = draft.Process with { Stack = plain.Draft.Process.Stack } }, cancel);
         }
         catch (CliException e) when (e.ExitCode is not (ExitCode.Unavailable or ExitCode.Timeout))
         {
