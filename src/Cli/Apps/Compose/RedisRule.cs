@@ -18,7 +18,8 @@ static class RedisRule
         var command = settings.Command ?? [$"{OfficialName(settings)}-server"];
         var words = string.Join(' ', [.. settings.Entrypoint ?? [], .. command]).ToLowerInvariant().Split(' ', '\n');
         var missing = Array.FindAll(Durable, one => ValueOf(one.Option, words) != one.Value);
-        if (words[0] is "redis-cli" or "valkey-cli" or "redis-sentinel" or "valkey-sentinel")
+        if (words[0] is "redis-cli" or "valkey-cli" or "redis-sentinel" or "valkey-sentinel"
+            || words.Contains("--sentinel"))
             return service;
         if (OfficialName(settings) is not null && UnkeptFolder(service, command) is { } folder)
         {
@@ -74,8 +75,6 @@ static class RedisRule
         var isScript = !isServer && !hasOnlyOptions && Path.GetExtension(command[0]) != ".conf";
         if (isScript || service.Settings.Entrypoint is not null)
             return "a shell or script starts the server";
-        if (!hasOnlyOptions || command.Contains("--include"))
-            return "it has a configuration file";
         if (service.Settings.Environment.ContainsKey("VALKEY_EXTRA_FLAGS"))
             return "VALKEY_EXTRA_FLAGS has its options";
         return service.Mounts.Any(static one => one.Files?.Find(".rdb") is not null)

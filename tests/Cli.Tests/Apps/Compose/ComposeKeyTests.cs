@@ -127,6 +127,9 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("image: valkey/valkey, command: --save 60 1", $"--save 60 1 {Log}")]
     [InlineData("image: redis, command: redis-server --appendonly yes", $"redis-server {Log}")]
     [InlineData($"image: redis, command: {Log}", Log)]
+    [InlineData("image: redis, command: redis-server /etc/redis.conf", $"redis-server /etc/redis.conf {Log}")]
+    [InlineData("image: redis, command: /etc/redis.conf --port 1", $"/etc/redis.conf --port 1 {Log}")]
+    [InlineData("image: redis, command: redis-server a.conf --sentinel", "redis-server a.conf --sentinel")]
     public void Redis_gets_its_log(string keys, string command)
         => Assert.Equal(command.Split(' '), Stack($"services: {{ cache: {{ {keys} }} }}").Services[0].Command);
 
@@ -134,7 +137,6 @@ public sealed class ComposeKeyTests : ComposeTest
     [InlineData("image: redis, command: redis-server --appendfsync everysec", "chooses otherwise")]
     [InlineData("image: redis, command: [--save, '']", "chooses otherwise")]
     [InlineData("image: redis, command: sh -c redis-server", "shell")]
-    [InlineData("image: redis, command: redis-server /etc/redis.conf", "configuration file")]
     [InlineData("image: redis, volumes: ['./data:/data']", "not load")]
     [InlineData("image: redis, command: --dir /tmp", "/tmp is not in")]
     [InlineData("image: redis, tmpfs: /data", "/data is not in")]
