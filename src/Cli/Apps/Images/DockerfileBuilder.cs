@@ -71,7 +71,9 @@ sealed class DockerfileBuilder(Func<string, string?> environment, ImageCache cac
         }
         catch (CliException e) when (tool == Buildah)
         {
-            // It has not reached the first step, as on a member that cannot run it.
+            // It has not reached the first step. Unless it cannot run at all, the file or an option is at fault.
+            if (await Programs.QueryAsync(program, ["info"], cancel) is not null)
+                throw;
             throw new NoBaseImageException(e.ExitCode, e.Message, e.Hint);
         }
         var id = (await File.ReadAllTextAsync(idFile.Path, cancel)).Trim().Split(':')[^1];

@@ -64,6 +64,40 @@ public sealed class DockerfileRewriterTests
     public void A_flag_is_replaced_only_where_Buildah_lacks_it(string text, string forOld, string forNew)
         => Assert.Equal((forOld, forNew), (Last(text).Text, Last(text, New).Text));
 
+    [Theory]
+    [InlineData("ARG A=1 B='x \"$y' C=3|ENV C=4|FROM a", """ARG A|ARG B="x \"\$y"|""")]
+    [InlineData("ARG B=$PATH|FROM a AS b|FROM b", "FROM b|ARG B=\"/bin\"|")]
+    [InlineData("ARG B=1|FROM base", "ARG B=1|FROM base|")]
+    public void A_stage_has_the_arguments_of_its_parent(string text, string end)
+        => Assert.EndsWith(end.Replace('|', '\n'), Rewrite($"FROM base AS a|{text}").Text);
+
+    [Fact]
+    public void A_volume_is_declared_after_the_steps_that_write_to_it()
+    {
+        const string Text = "FROM base AS a|ARG D=/data|VOLUME $D|RUN a|FROM a|RUN b";
+
+        Assert.EndsWith("RUN b\nVOLUME [\"/data\"]\n", Rewrite(Text).Text);
+        Assert.DoesNotContain("VOLUME $D", Rewrite(Text).Text);
+        Assert.Contains("VOLUME $D\nRUN a", Rewrite(Text, New).Text);
+        Assert.False(Rewrite("FROM base|RUN a|VOLUME /data").IsChanged);
+    }
+
+    [Theory]
+    [InlineData("COPY a none* b* ./", "COPY a b* ./")]
+    [InlineData("""COPY ["a", "none?", "./"]""", """COPY ["a","./"]""")]
+    [InlineData("COPY none* ./", "FROM base")]
+    [InlineData("COPY none ./", "COPY none ./")]
+    [InlineData("COPY --from=x none* ./", "COPY --from=x none* ./")]
+    public void A_pattern_without_a_match_is_left_out(string text, string expected)
+        => Assert.Equal(expected, Last(text).Text);
+
+    [Theory]
+    [InlineData("ARG V=v1.2|ENV W=${V#v} X='${V#v}'", """ARG (\w+)="1.2"|ENV W=\$\{\1} X='\$\{V#v}'""")]
+    [InlineData("ARG V=v1.2 W=${V%.*}", """ARG V=v1.2|ARG (\w+)="v1"|ARG W=\$\{\1}""")]
+    [InlineData("RUN echo ${V#v}", @"base|RUN echo \$\{V#v}")]
+    public void A_reference_with_an_operator_gets_its_value(string text, string pattern)
+        => Assert.Matches(pattern.Replace('|', '\n'), Rewrite($"FROM base|{text}").Text);
+
     [Fact]
     public void An_added_stage_moves_the_indexes_of_the_others()
     {
@@ -129,6 +163,9 @@ public sealed class DockerfileRewriterTests
         var image = BuildahInput.StateIn("""{"Docker":{"config":{"Env":["PATH=/bin"],"WorkingDir":"/work"}}}""");
         return DockerfileRewriter.Rewrite(Dockerfile.Parse(text.Replace("|", "\r\n")),
             new(build, buildah ?? Old, "linux/amd64", path => path == "file" ? "hash" : null, "unique")
-            { Bases = new Dictionary<BaseImage, StageState> { [new("base", "linux/amd64")] = image } });
+            {
+                Bases = new Dictionary<BaseImage, StageState> { [new("base", "linux/amd64")] = image },
+                MayMatch = pattern => !pattern.StartsWith("none", StringComparison.Ordinal),
+            });
     }
 }

@@ -122,6 +122,36 @@ public sealed class ImageToolTests : IDisposable
         Assert.DoesNotContain("read -r", _user.Log);
     }
 
+    [ClientFact("type buildah && [ $(id -u) = 0 ]")]
+    public async Task Buildah_builds_arguments_volumes_and_patterns_as_Docker_does()
+    {
+        InstallBuildah();
+        await ShellAsync("mkdir -p app/shell; cp -L --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') app/shell");
+        _user.Write("app/package.json", "");
+        _user.Write("app/Dockerfile", """
+            ARG BASE=my-base
+            FROM scratch AS base
+            COPY shell /
+            ARG V=v1.2 TEXT='a "$b" \c' GIVEN=no CHANGED=old
+            WORKDIR /data
+            VOLUME /data
+            RUN echo kept >/data/file
+            FROM ${BASE#my-}
+            ARG CHANGED=new
+            ENV W=${V#v} ALL="$TEXT $GIVEN $CHANGED"
+            COPY yarn.lock* ./
+            COPY package.json yarn.lock* ./
+            RUN read -r word </data/file && test "$word $V $GIVEN" = "kept v1.2 yes" -a -e package.json
+            """);
+        var source = new ImageSource.Build($"{_user.Home}/app")
+        { Args = new Dictionary<string, string> { ["GIVEN"] = "yes" } };
+
+        var config = (await _user.ImportAsync(source)).Config;
+
+        Assert.Equal(("1.2", """a "$b" \c yes new""", "/data"),
+            (config.Environment["W"], config.Environment["ALL"], config.Volumes!.Single()));
+    }
+
     void InstallBuildah() => _user.Write("buildah", $"""
         #!/bin/sh
         export BUILDAH_ISOLATION=chroot

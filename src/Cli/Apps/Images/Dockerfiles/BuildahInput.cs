@@ -39,11 +39,10 @@ sealed class BuildahInput(RewrittenDockerfile rewritten, Version version) : IDis
             return null;
         var ownIgnoreFile = IgnoreFiles.Select(ending => file + ending).FirstOrDefault(File.Exists);
         var parsed = Dockerfile.Parse(await File.ReadAllTextAsync(file, cancel));
+        var ignoreFile = ownIgnoreFile
+            ?? IgnoreFiles.Select(name => Path.Join(build.Context, name)).FirstOrDefault(File.Exists);
         var scope = new RewriteScope(build, version, platform, path => HashOf(build, path), $"{Guid.NewGuid():N}")
-        {
-            IgnoresFiles = ownIgnoreFile is not null
-                || Array.Exists(IgnoreFiles, name => File.Exists(Path.Join(build.Context, name))),
-        };
+        { IgnoresFiles = ignoreFile is not null, MayMatch = new ContextFiles(build.Context, ignoreFile).MayMatch };
         var rewritten = DockerfileRewriter.Rewrite(parsed, scope);
         if (rewritten.DependsOnBases)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
@@ -14,9 +15,13 @@ sealed class DockerfileRewriter
 
     readonly RewriteScope _scope;
     readonly RewrittenDockerfile _result;
+    readonly int _lastRunLine;
 
     DockerfileRewriter(Dockerfile file, RewriteScope scope)
-        => (_scope, _result) = (scope, new(file.Escape, scope.Build.Target));
+    {
+        (_scope, _result) = (scope, new(file.Escape, scope.Build.Target));
+        _lastRunLine = file.Instructions.LastOrDefault(static one => one.Keyword == "RUN")?.Line ?? 0;
+    }
 
     public static RewrittenDockerfile Rewrite(Dockerfile file, RewriteScope scope)
     {
@@ -27,13 +32,21 @@ sealed class DockerfileRewriter
             Escape = file.Escape,
             Arguments = PlatformArguments("TARGET", scope.Platform).AddRange(PlatformArguments("BUILD", native)),
         };
-        foreach (var instruction in file.Instructions)
+        foreach (var instruction in file.Instructions.SelectMany(Separate))
         {
             stage = instruction.Keyword == "FROM" ? rewriter.BeginStage(instruction) : stage;
             rewriter.Add(stage, instruction);
         }
+        if (rewriter._result.FindBuilt() is [.., var target])
+            target.Steps.AddRange(target.Volumes);
         return rewriter._result;
     }
+
+    /// <summary>An argument may refer to an earlier one of its line.</summary>
+    static IEnumerable<Instruction> Separate(Instruction instruction)
+        => instruction.Keyword != "ARG" || !ArgumentRewriter.HasOperation(instruction) ? [instruction]
+            : DockerfileWords.Split(instruction.Arguments)
+                .Select(word => instruction with { Arguments = word, Source = $"ARG {word}" });
 
     static ImmutableDictionary<string, string> PlatformArguments(string prefix, string platform)
         => ((string[])["PLATFORM", "OS", "ARCH", "VARIANT"]).Zip([platform, .. platform.Split('/'), ""])
@@ -66,20 +79,30 @@ sealed class DockerfileRewriter
         var inherited = parent?.State ?? (stage.Base is null ? null : _scope.Bases.GetValueOrDefault(stage.Base));
         stage.State = (inherited ?? new()) with { Escape = global.Escape };
         if (parent is not null)
+        {
             stage.Needs.Add(parent);
+            stage.Volumes.AddRange(parent.Volumes);
+        }
         _result.Stages.Add(stage);
         return stage;
     }
 
     void Add(BuildStage stage, Instruction instruction)
     {
-        _result.DependsOnBases |= instruction.Documents is not [] || instruction.ValueOf("--mount") is not null;
+        _result.DependsOnBases |= instruction.Documents is not [] || instruction.ValueOf("--mount") is not null
+            || ArgumentRewriter.HasOperation(instruction);
         try
         {
-            var written = Translate(stage, instruction);
+            var resolved = ArgumentRewriter.ResolveOperations(instruction, stage.State);
+            stage.Steps.AddRange(resolved[..^1].Select(one => (one, instruction)));
+            var written = instruction.Keyword == "VOLUME" && instruction.Line < _lastRunLine && _scope.IsBefore(37)
+                ? PutOff(stage, instruction) : Translate(stage, resolved[^1]);
+            _result.HasMovedSteps |= written is [];
             if (written.Exists(one => one.Text.Length > LineCharsMax && one.Text != instruction.Text))
                 throw new FormatException("this script is too long for Buildah; move it into a file, and COPY that");
             stage.Steps.AddRange(written.Select(one => (one, instruction)));
+            if (instruction.Keyword == "FROM")
+                Inherit(stage, instruction);
         }
         catch (FormatException e)
         {
@@ -90,11 +113,54 @@ sealed class DockerfileRewriter
         stage.State = stage.State.After(instruction, _scope.Build.Args, _result.Head.State);
     }
 
+    /// <summary>Under Docker, a stage has the arguments of the stage that it starts from.</summary>
+    void Inherit(BuildStage stage, Instruction from)
+    {
+        stage.Steps.AddRange(ArgumentRewriter.Inherit(from, stage.State, _scope.Build.Args));
+        _result.DependsOnBases |= !stage.State.Arguments.IsEmpty && _result.Stages.SelectMany(static one => one.Steps)
+            .Any(static step => step.Origin.Keyword == "ARG" && step.Origin.Arguments.Contains('$'));
+    }
+
+    /// <summary>Buildah would drop what a later <c>RUN</c> writes below the volume.</summary>
+    List<Instruction> PutOff(BuildStage stage, Instruction volume)
+    {
+        _result.DependsOnBases |= volume.Arguments.Contains('$');
+        var paths = WordsOf(volume).Select(stage.State.Expand);
+        stage.Volumes.Add((volume with { Arguments = JsonSerializer.Serialize(paths) }, volume));
+        return [];
+    }
+
+    static List<string> WordsOf(Instruction instruction)
+        => instruction.Json is { } words ? [.. words] : DockerfileWords.Split(instruction.Arguments);
+
+    /// <summary>Buildah fails at a pattern that matches nothing, which Docker skips.</summary>
+    /// <returns>Null if no source is left.</returns>
+    Instruction? WithoutEmptyPatterns(Instruction copy, StageState state)
+    {
+        if (copy.ValueOf("--from") is not null || WordsOf(copy) is not [_, .., var destination] words)
+            return copy;
+        _result.DependsOnBases |= words[..^1].Exists(word => word.Contains('$') && IsPattern(state.Expand(word)));
+        var kept = words[..^1].FindAll(
+            word => state.Expand(word) is var source && (!IsPattern(source) || _scope.MayMatch(source)));
+        return kept.Count == words.Count - 1 ? copy : kept is [] ? null : copy with
+        {
+            Arguments = copy.Json is null ? string.Join(' ', [.. kept, destination])
+                : JsonSerializer.Serialize<string[]>([.. kept, destination]),
+        };
+
+        static bool IsPattern(string source) => source.AsSpan().ContainsAny("*?[") && !source.Contains(':')
+            && !source.Contains("**", StringComparison.Ordinal);
+    }
+
     List<Instruction> Translate(BuildStage stage, Instruction instruction) => instruction.Keyword switch
     {
         "RUN" or "COPY" or "ADD" when instruction.Documents is []
             && Dockerfile.WordsOf(instruction.Arguments) is [var first, ..] && Dockerfile.IsMarker(first)
             => throw new FormatException($"the here-document {first} has no end; put its name alone on a line"),
+        // Buildah lacks most operators, and skips a stage that only a variable names.
+        "FROM" when DockerfileWords.Split(instruction.Arguments) is [var image, .. var rest] && image.Contains('$')
+            && _result.Head.State.Expand(image) is [_, ..] name
+            => [instruction with { Arguments = string.Join(' ', [name, .. rest]) }],
         "RUN" => [new RunRewriter(_scope, _result, stage, instruction).Rewrite()],
         "COPY" or "ADD" => Copy(stage, instruction.Without("--link")),
         "ARG" when DockerfileWords.Split(instruction.Arguments) is [_, _, ..] several && _scope.IsBefore(39)
@@ -113,7 +179,10 @@ sealed class DockerfileRewriter
                 copy = copy with { Flags = [$"--from={earlier.Name}", .. copy.Without("--from").Flags] };
         }
         if (copy.Documents is [])
-            return [WithOctalMode(copy, stage.State, SymbolicMode.OfFile, SymbolicMode.OfProgram)];
+        {
+            return WithoutEmptyPatterns(copy, stage.State) is not { } rest ? []
+                : [WithOctalMode(rest, stage.State, SymbolicMode.OfFile, SymbolicMode.OfProgram)];
+        }
         var words = Dockerfile.WordsOf(copy.Arguments);
         var paths = copy.Documents.Select(one => _result.AddFile(one.Name, ContentOf(one, stage.State)));
         var own = copy.Without("--from");

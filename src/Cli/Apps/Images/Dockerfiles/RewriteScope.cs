@@ -13,6 +13,9 @@ sealed record RewriteScope(
     /// <summary>Whether the context has a list of files that builds must not see.</summary>
     public bool IgnoresFiles { get; init; }
 
+    /// <inheritdoc cref="ContextFiles.MayMatch"/>
+    public Func<string, bool> MayMatch { get; init; } = static _ => true;
+
     /// <summary>What the base images set. One that is absent counts as empty.</summary>
     public IReadOnlyDictionary<BaseImage, StageState> Bases { get; init; }
         = ReadOnlyDictionary<BaseImage, StageState>.Empty;
@@ -32,6 +35,9 @@ sealed record BuildStage(string Name)
 
     /// <summary>The stages that it starts from, copies from or mounts.</summary>
     public HashSet<BuildStage> Needs { get; } = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Its <c>VOLUME</c> instructions and those of its parents that are put off to the end.</summary>
+    public List<(Instruction Written, Instruction Origin)> Volumes { get; } = [];
 
     /// <summary>Each begins with the number of its line. They count only if the stage is built.</summary>
     public List<string> Warnings { get; } = [];

@@ -23,7 +23,10 @@ sealed partial class RewrittenDockerfile(char escape, string? target)
     public IReadOnlyList<BuildStage> AllStages => [.. _added, .. Stages];
 
     /// <summary>If false, the user's file will do.</summary>
-    public bool IsChanged => Steps.Any(static step => step.Written.Text != step.Origin.Text);
+    public bool IsChanged => HasMovedSteps || Steps.Any(static step => step.Written.Text != step.Origin.Text);
+
+    /// <summary>Whether an instruction was put off or left out.</summary>
+    public bool HasMovedSteps { get; set; }
 
     /// <summary>Whether it would change if <see cref="RewriteScope.Bases"/> had the base images.</summary>
     public bool DependsOnBases { get; set; }
