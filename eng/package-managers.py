@@ -4,7 +4,8 @@ Then version 2 is published, and the deployed app must still answer with version
 
     eng/package-managers.py [pnpm yarn yarn4 uv poetry bundler composer]      see databases/network.py for the variables
 
-It needs php and those tools, with Poetry 1. For yarn4, set YARN4 to bin/yarn.js of the npm package @yarnpkg/cli-dist.
+It needs those tools, with Poetry 1, and Apache with mod_php.
+For yarn4, set YARN4 to bin/yarn.js of the npm package @yarnpkg/cli-dist.
 """
 import functools
 import hashlib

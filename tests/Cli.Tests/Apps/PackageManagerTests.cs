@@ -6,14 +6,14 @@ namespace QuilActors.Cli.Tests.Apps;
 /// <summary>Which tools a build runs. Scripts stand in for them; eng/package-managers.py runs the real ones.</summary>
 public sealed class PackageManagerTests : ProjectFolderTest
 {
-    readonly List<string> _log = [];
+    const string Rails = "Gemfile|gem 'propshaft'", Words = """{"packages":[{"name":"a/words","version":"1"}]}""";
 
-    bool _hasOwnCommand;
+    readonly List<string> _log = [];
 
     BuildShell Shell => new(Folder, _log.Add)
     {
         Variables = { ["PATH"] = $"{Folder}/tools:{Folder}/bin" },
-        MayUseNodesPackages = _hasOwnCommand,
+        RunsStandardSteps = true,
     };
 
     [Theory]
@@ -24,61 +24,68 @@ public sealed class PackageManagerTests : ProjectFolderTest
     [InlineData("uv sync --locked", "pyproject.toml|[project]\n[tool.poetry]", "uv.lock")]
     [InlineData("poetry install", "pyproject.toml|[tool.poetry]")]
     [InlineData("bundle install", "Gemfile")]
-    [InlineData("bundle exec ruby bin/rails assets:precompile", "Gemfile", "bin/rails", "app/assets/a.css")]
+    [InlineData("bundle exec ruby bin/rails assets:precompile", Rails, "bin/rails", "app/assets/a.css")]
+    [InlineData("bundle install", "Gemfile", "bin/rails", "app/assets/a.css")]
+    [InlineData("bun install", "package.json|{}", "bun.lock")]
     [InlineData("composer install", "composer.json")]
     public async Task The_files_of_a_project_choose_its_tool(string command, params string[] files)
     {
-        await InstallAsync("true", "python3", "npm", "pnpm", "yarn", "uv", "poetry", "bundle", "composer");
+        await InstallAsync("true", "python3", "npm", "pnpm", "yarn", "bun", "uv", "poetry", "bundle", "composer");
         await BuildAsync(files);
         Assert.StartsWith($"$ {command}", _log[^1]);
     }
 
     [Theory]
-    [InlineData("pnpm-lock.yaml", "not on your PATH")]
-    [InlineData("yarn.lock|__metadata:", "a later Yarn")]
-    public async Task Without_the_right_tool_npm_installs_after_a_warning(string lockFile, string warning)
+    [InlineData("pnpm-lock.yaml", "pnpm@10", "pnpm")]
+    [InlineData("yarn.lock|__metadata:", "@yarnpkg/cli-dist@4", "yarn")]
+    public async Task Without_the_right_tool_npm_fetches_it(string lockFile, string package, string tool)
     {
-        await InstallAsync("echo 1.22.0", "npm", "yarn");
+        await InstallAsync("echo 1.22.0", "yarn");
+        await InstallAsync($"/bin/cp tools/yarn tools/{tool} || true", "npm");
         await BuildAsync("package.json|{}", lockFile);
-        Assert.Matches($"warning: .*{warning}.* npm install --", string.Join(' ', _log));
-    }
-
-    [Theory]
-    [InlineData("true", "vendor/bundle")]
-    [InlineData("false", "mine")]
-    public async Task Bundler_keeps_its_settings_without_passwords(string bundle, string path)
-    {
-        await InstallAsync(bundle, "bundle");
-        await BuildAsync("Gemfile", ".bundle/config|---\nBUNDLE_JOBS: 2\nBUNDLE_PATH: \"mine\"\nBUNDLE_A__B: secret");
-        var settings = new SourceFolder(Folder).Read(".bundle/config");
-        Assert.StartsWith($"---\nBUNDLE_JOBS: 2\nBUNDLE_PATH: \"{path}\"", settings);
-        Assert.DoesNotContain("secret", settings);
+        Assert.Matches($"npm install --global .*{package}.* {tool} install", string.Join(' ', _log));
     }
 
     [Fact]
-    public async Task Composer_may_fail_if_the_project_has_its_packages()
+    public async Task Bundler_keeps_its_settings_without_passwords()
     {
-        await InstallAsync("false", "composer");
-        await Assert.ThrowsAsync<CliException>(() => BuildAsync("composer.json"));
-        await BuildAsync("vendor/autoload.php");
-        Assert.StartsWith("warning:", _log[^1]);
+        await InstallAsync("true", "bundle");
+        await BuildAsync("Gemfile", ".bundle/config|---\nBUNDLE_JOBS: 2\nBUNDLE_PATH: \"mine\"\nBUNDLE_A__B: secret");
+        var settings = new SourceFolder(Folder).Read(".bundle/config");
+        Assert.StartsWith("---\nBUNDLE_JOBS: 2\nBUNDLE_PATH: \"vendor/bundle\"", settings);
+        Assert.DoesNotContain("secret", settings);
     }
 
     [Theory]
-    [InlineData("composer.json")]
-    [InlineData("pyproject.toml|[project]", "uv.lock", ".venv/incomplete")]
-    [InlineData("pyproject.toml|[tool.poetry]", ".venv/incomplete")]
-    public async Task An_app_with_its_own_command_may_leave_its_packages_to_the_nodes(params string[] files)
+    [InlineData("composer", "install", "composer.json", "vendor/autoload.php")]
+    [InlineData("uv", "sync", "pyproject.toml|[project]", "uv.lock")]
+    [InlineData("poetry", "--no-root", "pyproject.toml|[tool.poetry]")]
+    [InlineData("poetry", "--only-root", "pyproject.toml|[tool.poetry]", "src/a.py")]
+    [InlineData("bundle", "install", "Gemfile")]
+    [InlineData("bundle", "assets:precompile", Rails, "bin/rails", "app/assets/a.css")]
+    public async Task A_missing_tool_or_a_failed_step_fails_the_build(string tool, string step, params string[] files)
     {
         await InstallAsync("true", "python3");
-        await InstallAsync("false", "composer", "uv", "poetry");
-        await Assert.ThrowsAsync<CliException>(() => BuildAsync(files));
+        var missing = await Assert.ThrowsAsync<CliException>(() => BuildAsync(files));
+        await InstallAsync($"case $* in *{step}*) exit 1; esac", tool);
+        var failed = await Assert.ThrowsAsync<CliException>(() => BuildAsync());
 
-        _hasOwnCommand = true;
-        await BuildAsync();
+        Assert.Matches($"need {tool}.*`build = \"\"`", missing.Message);
+        Assert.Matches($"{step}.* failed .*`build = \"\"`", failed.Message);
+        Assert.DoesNotContain(Toolchain.All(new(Folder)).Single(one => one.Matches).StepsInImage().Commands,
+            command => command.Contains("|| true") || command.Contains("|| echo"));
+    }
 
-        Assert.Matches("^warning: .* the nodes", _log[^1]);
-        Assert.False(Directory.Exists($"{Folder}/.venv"));
+    [Theory]
+    [InlineData(false, """composer.json|{"require":{"php":"^8"}}""")]
+    [InlineData(true, """composer.json|{"require":{"a/words":"1"}}""")]
+    [InlineData(false, "composer.json", $"composer.lock|{Words}", $"vendor/composer/installed.json|{Words}",
+        "vendor/autoload.php")]
+    [InlineData(true, "composer.json", $"composer.lock|{Words}", "vendor/autoload.php")]
+    public void Composer_is_needed_unless_the_locked_packages_are_there(bool isNeeded, params string[] files)
+    {
+        Write(files);
+        Assert.Equal(isNeeded, new ComposerProject(new(Folder)).NeedsComposer);
     }
 
     [Theory]

@@ -109,16 +109,30 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
             process, new(null, process.Platform!, [new(InstalledRuntime.Node, "99.0.0", [])])));
     }
 
-    [Fact]
-    public async Task A_Buildah_that_cannot_run_is_not_blamed_on_the_project()
+    [Theory]
+    [InlineData("exit 1", typeof(NoBaseImageException))]
+    [InlineData("test $1 = info", typeof(CliException))]
+    public async Task Only_a_Buildah_that_cannot_run_is_not_blamed_on_the_project(string script, Type error)
     {
-        Write("Dockerfile|FROM scratch", "tools/buildah|#!/bin/sh\nexit 1");
+        Write("Dockerfile|FROM scratch", $"tools/buildah|#!/bin/sh\n{script}");
         File.SetUnixFileMode($"{Folder}/tools/buildah", UnixFileMode.UserRead | UnixFileMode.UserExecute);
         var variables = new Dictionary<string, string> { ["PATH"] = $"{Folder}/tools", ["XDG_CACHE_HOME"] = Folder };
         using var importer = new ImageImporter(variables.GetValueOrDefault, platform: null, _log.Add);
 
-        await Assert.ThrowsAsync<NoBaseImageException>(
-            () => importer.ImportAsync(new ImageSource.Build(Folder), default));
+        await Assert.ThrowsAsync(error, () => importer.ImportAsync(new ImageSource.Build(Folder), default));
+    }
+
+    [Theory]
+    [InlineData("yarn.lock*", false)]
+    [InlineData("./package*.jso[n]", true)]
+    [InlineData("*/a.?", true)]
+    [InlineData("lib/b*", false)]
+    [InlineData(".env*", false)]
+    [InlineData("*.md", true)]
+    public void A_pattern_of_a_Dockerfile_matches_only_what_the_context_has(string pattern, bool matches)
+    {
+        Write("package.json", "lib/a.c", ".env", "README.md", ".dockerignore|.env\n*.md\n!README.md");
+        Assert.Equal(matches, new ContextFiles(Folder, $"{Folder}/.dockerignore").MayMatch(pattern));
     }
 
     [Fact]
@@ -221,16 +235,24 @@ public sealed class ProcessBuilderTests : ProjectFolderTest
 
     /// <summary>Python fails at once with such a home, so no package index is asked.</summary>
     [Fact]
-    public async Task A_pyproject_that_cannot_be_installed_is_deployed_only_with_a_Procfile()
+    public async Task A_failed_step_fails_the_build_unless_the_steps_are_skipped()
     {
-        Write("pyproject.toml|[project]", "app.py", "app.conf|vars.PYTHONHOME = /nowhere");
-        Assert.Equal(BuildShell.Failed, (await Assert.ThrowsAsync<CliException>(BuildProjectAsync)).Code);
+        Write("pyproject.toml|[project]", "Procfile|web: python3 app.py", "app.conf|vars.PYTHONHOME = /nowhere");
+        var error = await Assert.ThrowsAsync<CliException>(BuildProjectAsync);
+        Assert.Equal(BuildShell.Failed, error.Code);
+        Assert.Matches("python3 -m venv .*`build = \"\"`", error.Message);
 
-        Write("Procfile|web: python3 app.py");
+        Write("app.conf|build = \"\"");
         var runtime = Assert.Single((await BuildProjectAsync()).Runtimes);
 
         Assert.Equal((InstalledRuntime.Python, ""), (runtime.Name, runtime.Version));
-        Assert.Contains(_log, line => line.StartsWith("warning: the packages", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_packages_of_a_Pipfile_are_not_passed_over()
+    {
+        Write("Pipfile", "Procfile|web: python3 app.py");
+        Assert.Contains("Pipfile", (await Assert.ThrowsAsync<CliException>(BuildProjectAsync)).Message);
     }
 
     Task<AppProcess> BuildAsync(string command, string settings = "")

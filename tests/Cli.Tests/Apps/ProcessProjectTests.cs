@@ -11,6 +11,7 @@ namespace QuilActors.Cli.Tests.Apps;
 public sealed class ProcessProjectTests : ProjectFolderTest
 {
     const string Package = "package.json|\uFEFF" + """{"scripts":{"start":"node a.js"}}""";
+    internal const string Gunicorn = "python3 -m gunicorn --bind 127.0.0.1:$PORT --threads 8";
     const string GoMain = "package main\r\nfunc main() {}";
 
     [Theory]
@@ -25,13 +26,17 @@ public sealed class ProcessProjectTests : ProjectFolderTest
     [InlineData("./api", "go.mod|module shop", "lib.go|package shop", $"cmd/api/main.go|{GoMain}")]
     [InlineData("python3 main.py", "pyproject.toml|[project]", "main.py")]
     [InlineData("python3 main.py", "requirements.txt", "main.py")]
-    [InlineData("python3 app.py", "requirements.txt", "app.py|a = Flask('a'); a.run(port=os.environ['PORT'])")]
-    [InlineData("python3 -m flask --app app run --port $PORT", "requirements.txt",
-        "app.py|app = Flask(__name__)\nMAIL_PORT = 25\napp.run(port=5000)")]
+    [InlineData("python3 app.py", "requirements.txt", "app.py|a = Flask('a'); serve(a, port=os.environ['PORT'])")]
+    [InlineData($"{Gunicorn} --pythonpath .quil-server --workers 1 'quil_wsgi:flask(\"app.py\")'", "requirements.txt",
+        "app.py|a = Flask('a'); a.run(port=os.environ['PORT'], debug=True)")]
+    [InlineData($"{Gunicorn} app:shop", "requirements.txt", "app.py|shop = Flask(__name__)\nMAIL_PORT = 25")]
+    [InlineData($"{Gunicorn} 'app:create_app()'", "requirements.txt", "app.py|def create_app():\n a = Flask('a')")]
     [InlineData("python3 -m uvicorn main:api --port $PORT", "requirements.txt", "main.py|api = fastapi.FastAPI()")]
-    [InlineData("python3 manage.py runserver --noreload --insecure $PORT", "manage.py|import django", "main.py")]
+    [InlineData(PythonServer.Django, "manage.py|import django", "main.py")]
+    [InlineData("python3 -m daphne --port $PORT a.asgi:application", "manage.py|import django",
+        "requirements.txt|daphne", "a/settings.py|ASGI_APPLICATION = 'a.asgi.application'")]
     [InlineData("bundle exec rackup -p $PORT", "Gemfile", "config.ru")]
-    [InlineData("php -S 127.0.0.1:$PORT -t public", "package.json|{}", "index.php", "public/index.php")]
+    [InlineData("sh .quil-server/php public", "package.json|{}", "index.php", "public/index.php")]
     [InlineData(null, "pyproject.toml|[project]", "main.py", "Procfile|worker: python bot.py")]
     [InlineData(null, "requirements.txt", "main.py", "Procfile|worker: python main.py")]
     [InlineData(null, Package, "Procfile|worker: node b.js", "app.conf|process.web = off")]

@@ -12,7 +12,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
 {
     const string Server = """package.json|{"scripts":{"start":"node a.js"}}""";
     const string Workspace = """package.json|{"workspaces":["apps/*","packages/**"]}""";
-    const string Flask = "from flask import Flask\n";
+    const string Flask = "from flask import Flask\n", Gunicorn = ProcessProjectTests.Gunicorn;
 
     readonly List<string> _log = [];
 
@@ -36,9 +36,9 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [InlineData("node app.js", "express|", "app.js|app.listen(port)", "public/index.html")]
     [InlineData("node .output/server/index.mjs", "nuxt|", "compose.yaml|services:\n  db:\n    image: postgres:17")]
     [InlineData("python3 -m uvicorn api.main:app --port $PORT", "requirements.txt", "api/main.py|app = FastAPI()")]
-    [InlineData("python3 -m flask --app blog run --port $PORT", "requirements.txt",
+    [InlineData($"{Gunicorn} 'blog:create_app()'", "requirements.txt",
         $"blog/__init__.py|{Flask}def create_app():\n    app = Flask(__name__)")]
-    [InlineData("python3 -m flask --app app run --port $PORT", "requirements.txt|Flask", "app.py|app = create_app()")]
+    [InlineData($"{Gunicorn} app:app", "requirements.txt|Flask", "app.py|app = create_app()")]
     [InlineData("python3 app.py", "requirements.txt|Flask", "app.py|app = create_app()\nwaitress.serve(app)")]
     [InlineData("npx next start", "next|next start -p 3001")]
     [InlineData("site", "requirements.txt", "mkdocs.yml")]
@@ -109,7 +109,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
     [InlineData("python3 app.py in python:3.11", "app.py", "pyproject.toml|[project]\nrequires-python = \"~=3.11.2\"")]
     [InlineData("./a in golang:1", "go.mod|module a\ngo 1.23.4", "main.go|package main\nfunc main() {}")]
     [InlineData("bundle exec rackup -p $PORT in ruby:3.2.2", "config.ru", "Gemfile|ruby '3.2.2'")]
-    [InlineData("php -S 127.0.0.1:$PORT -t . in php:8.4-cli", "index.php",
+    [InlineData("sh .quil-server/php . in php:8.4-apache", "index.php",
         """composer.json|{"require":{"php":"^8.1"}}""")]
     [InlineData("dotnet a.dll in mcr.microsoft.com/dotnet/sdk:11.0", "a.csproj")]
     [InlineData("dotnet a.dll in mcr.microsoft.com/dotnet/sdk:8.0", "a.csproj|<TargetFramework>net8.0<")]

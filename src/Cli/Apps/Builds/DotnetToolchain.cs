@@ -73,7 +73,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
     {
         var (output, name) = (ShellWord.Quote(Output.Replace('\\', '/')), ShellWord.Quote(Assembly!));
         return new(
-            HasTools ? $"{RestoreTools} || true" : "",
+            HasTools ? RestoreTools : "",
             $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} -p:UseAppHost=false",
             $"rm -rf {string.Join(' ', OutputFolders.Select(ShellWord.Quote))}",
             $"mkdir -p {output} && cp -R {Published}/. {output}",
@@ -94,7 +94,7 @@ sealed partial class DotnetToolchain(SourceFolder source) : Toolchain
         // Tools such as dotnet-ef run on the project's framework, which this machine may lack.
         shell.Variables.TryAdd("DOTNET_ROLL_FORWARD", "Major");
         if (HasTools)
-            await shell.TryRunAsync(RestoreTools, "the build fails if it needs those tools", cancel);
+            await shell.RunAsync(RestoreTools, cancel);
         var publish = $"dotnet publish {ShellWord.Quote(Project!)} -c Release -o {Published} --disable-build-servers";
         await shell.RunAsync(publish, cancel);
         if (shell.Target is { } nodes && RuntimeOf(source.Folder(Published)) is { Packages.Count: > 0 } needed

@@ -16,10 +16,8 @@ sealed class NodeBuild(PackageJson package, NodeWorkspace? workspace = null)
 
     public bool IsInWorkspace => workspace is not null;
 
-    /// <summary>npm cannot install the workspaces of Bun.</summary>
-    public string Manager
-        => IsInWorkspace && (Root.Has("bun.lock") || Root.Has("bun.lockb")) && Standard.Manager is null
-            && !Root.Has("package-lock.json") ? "bun" : Standard.Manager ?? "npm";
+    public string Manager => Standard.Manager
+        ?? ((Root.Has("bun.lock") || Root.Has("bun.lockb")) && !Root.Has("package-lock.json") ? "bun" : "npm");
 
     /// <summary>The package that has the manager in the project's version; null for npm.</summary>
     public string? ManagerPackage => Manager switch

@@ -89,9 +89,9 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
             await RunAsync(Build, shell, cancel);
             return;
         }
-        var manager = Manager is not null && await HasManagerAsync(shell, cancel) ? Manager : "npm";
-        if (manager == "npm" && !HasNpmLock && Array.Find(["bun.lock", "bun.lockb"], source.Has) is { } foreign)
-            shell.Say($"npm ignores {foreign}; to use another package manager, set `build` in app.conf");
+        var own = new NodeBuild(new(source));
+        var manager = own.Manager;
+        await ProvideManagerAsync(own, shell, cancel);
         shell.Variables.TryAdd("NODE_ENV", "production");
         // As a variable, this also reaches the installs that a build script runs.
         shell.Variables.TryAdd("NPM_CONFIG_INCLUDE", "dev");
@@ -130,14 +130,7 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
     {
         foreach (var (name, value) in build.Variables())
             shell.Variables.TryAdd(name, value);
-        var path = shell.SearchPath;
-        // An installed Yarn is usually the first one, which cannot stand in for its successors.
-        if (build.ManagerPackage is { } package && (package[0] == '@' || !new LocalTools(path).Has(build.Manager)))
-        {
-            await shell.RunAsync(build.FetchCommand("../tools"), cancel);
-            var folder = source.Folder(OperatingSystem.IsWindows() ? "../tools" : "../tools/bin");
-            shell.Variables["PATH"] = $"{folder.Root}{Path.PathSeparator}{path}";
-        }
+        await ProvideManagerAsync(build, shell, cancel);
         foreach (var command in build.Installation())
             await shell.RunAsync(command, cancel);
         shell.OnInstalled?.Invoke();
@@ -145,21 +138,19 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
             await shell.RunAsync(command, cancel);
     }
 
-    async Task<bool> HasManagerAsync(BuildShell shell, CancellationToken cancel)
+    /// <summary>No other manager would read the project's lock file.</summary>
+    async Task ProvideManagerAsync(NodeBuild build, BuildShell shell, CancellationToken cancel)
     {
-        const string Otherwise = "npm installs without its lock file";
-        if (!shell.Has(Manager!, Otherwise))
-            return false;
-        if (Manager != "yarn" || !IsModernYarn)
-            return true;
-        var version = "";
-        if (!await shell.TryRunAsync("yarn --version", Otherwise, cancel, line => version = line))
-            return false;
-        if (version is not ['1', '.', ..])
-            return true;
-        shell.Say($"warning: the project needs a later Yarn than {version}, so {Otherwise}; "
-            + "run `npm install --global corepack`");
-        return false;
+        if (build.ManagerPackage is not { } package)
+            return;
+        // An installed Yarn is usually the first one, which cannot stand in for its successors.
+        var isThere = shell.Has(build.Manager) && (package[0] != '@' || await shell.AskAsync("yarn --version", cancel)
+            is { } version && VersionDemand.NumberIn(version) is [> 1, ..]);
+        if (isThere)
+            return;
+        await shell.RunAsync(build.FetchCommand("../tools"), cancel);
+        var folder = source.Folder(OperatingSystem.IsWindows() ? "../tools" : "../tools/bin");
+        shell.Variables["PATH"] = $"{folder.Root}{Path.PathSeparator}{shell.SearchPath}";
     }
 
     /// <returns>The command that fills node_modules, with the development dependencies.</returns>
@@ -169,6 +160,8 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
         {
             case "pnpm":
                 return "pnpm install --prod=false";
+            case "bun":
+                return "bun install";
             case "yarn" when IsModernYarn:
                 // Plug'n'Play needs Yarn and its cache at run time.
                 shell.Variables["YARN_NODE_LINKER"] = "node-modules";

@@ -19,6 +19,9 @@ sealed record ImageSteps(params IReadOnlyList<string> Commands)
     /// <summary>An instruction that adds a tool to the build; null for none.</summary>
     public string? Preparation { get; init; }
 
+    /// <summary>A script that changes the image, for the build and the app; null for none.</summary>
+    public string? Setup { get; init; }
+
     /// <summary>Whether the app gets the package manager in <see cref="OfficialImage.Tools"/>.</summary>
     public bool KeepsTools { get; init; }
 
@@ -64,7 +67,14 @@ static class OfficialImage
         var commands = project.Build is { } own ? [project.InOwnFolder(own)]
             : steps.SelectMany(static one => one.Commands).Append(project.Recipe.Kind?.Generator).OfType<string>();
         var (isSite, text) = (project.Recipe.IsSite, new StringBuilder());
-        Begin($"{FullName(toolchains[0].Image)} AS build");
+        var runtime = FullName(toolchains[0].Image);
+        if (steps.Select(static one => one.Setup).OfType<string>().FirstOrDefault() is { } setup)
+        {
+            Add($"FROM {runtime} AS runtime");
+            Run(setup);
+            runtime = "runtime";
+        }
+        Begin($"{runtime} AS build");
         foreach (var line in steps.Select(static one => one.Preparation).OfType<string>())
             Add(line);
         Set(steps.SelectMany(static one => one.Variables).ExceptBy(arguments, static one => one.Key));
@@ -77,11 +87,11 @@ static class OfficialImage
             .Append(isSite ? RemovePackages : RemovePrivate)
             .Concat(new CommittedEnvFiles(project).OnlyForBuild()
                 .Select(one => $"rm -f {ShellWord.Quote($"./{one}")}"));
-        Add($"RUN [\"/bin/sh\", \"-c\", {Quote(string.Join(" && ", script))}]");
+        Run(string.Join(" && ", script));
         if (isSite)
             Add("FROM scratch");
         else
-            Begin(FullName(steps.LastOrDefault()?.RunsIn ?? toolchains[0].Image));
+            Begin(steps.LastOrDefault()?.RunsIn is { } other ? FullName(other) : runtime);
         if (!isSite && steps.Exists(static one => one.KeepsTools))
             Add($"COPY --from=build {Tools} {Tools}");
         Add($"COPY --from=build {App} {App}");
@@ -89,6 +99,8 @@ static class OfficialImage
         return $"{text}";
 
         void Add(string line) => text.Append(line).Append('\n');
+
+        void Run(string code) => Add($"RUN [\"/bin/sh\", \"-c\", {Quote(code)}]");
 
         void Begin(string image)
         {

@@ -41,7 +41,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <summary>The toolchains whose runtimes the build or the app needs.</summary>
     public static List<Toolchain> Required(ProcessProject project)
     {
-        var (all, process) = (project.Recipe.ToolchainsIn(project.Root), project.Manifest.Process!);
+        var (all, process) = (ToolchainsOf(project, project.Root), ProcessOf(project));
         if (project.Recipe.IsSite)
             return [.. all.Where(static one => one.Matches)];
         var (words, needed) = (WordsOf(process, project.Build ?? ""), Needed(all, process));
@@ -104,6 +104,22 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         }
     }
 
+    /// <summary>The node reads app.conf again, so only the command of a Procfile can be replaced.</summary>
+    static AppProcess ProcessOf(ProcessProject project)
+    {
+        var process = project.Manifest.Process!;
+        return process.Web == project.Draft.Process.Web ? process with { Web = PhpServer.InPlaceOfHeroku(process.Web) }
+            : process;
+    }
+
+    static Toolchain[] ToolchainsOf(ProcessProject project, SourceFolder source)
+    {
+        var (toolchains, web) = (project.Recipe.ToolchainsIn(source), ProcessOf(project).Web);
+        foreach (var toolchain in toolchains)
+            toolchain.Web = web;
+        return toolchains;
+    }
+
     static IEnumerable<string> CommandsOf(AppProcess process)
         => new[] { process.Web, process.Release }.OfType<string>().Concat(process.Workers.Values);
 
@@ -138,9 +154,10 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
     async Task<AppProcess> BuildSourceAsync(bool hasDatabase, CancellationToken cancel)
     {
-        CopySource(cancel);
-        var toolchains = project.Recipe.ToolchainsIn(folder.Copy);
-        var matching = Matching(toolchains, project.Manifest.Process!);
+        var toolchains = Prepare(cancel);
+        var matching = Matching(toolchains, ProcessOf(project));
+        foreach (var toolchain in project.Flags.SkipsBuild ? [] : matching)
+            toolchain.Require(new(Programs.SearchPath), project.Flags.Advice);
         if (project is { Build: null, Flags.SkipsBuild: false })
         {
             foreach (var skipped in toolchains.Except(matching).Where(one => one.Matches))
@@ -166,9 +183,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <summary>The image runs like an app from source: as one user, beside its workers and its services.</summary>
     async Task<AppProcess> BuildInImageAsync(bool hasDatabase, CancellationToken cancel)
     {
-        CopySource(cancel);
-        var toolchains = project.Recipe.ToolchainsIn(folder.Copy);
-        var process = WithCommands(Matching(toolchains, project.Manifest.Process!), hasDatabase);
+        var toolchains = Prepare(cancel);
+        var process = WithCommands(Matching(toolchains, ProcessOf(project)), hasDatabase);
         foreach (var python in toolchains.OfType<PythonToolchain>())
             python.Relocate(ProcessSpec.AppPath, hasDatabase, say, project.Flags.Advice);
         AddShims(process);
@@ -213,7 +229,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         return defaults;
     }
 
-    void CopySource(CancellationToken cancel)
+    /// <summary>Copies the project, and adds its server.</summary>
+    Toolchain[] Prepare(CancellationToken cancel)
     {
         if (EnvFiles.LeavesOutUsual)
         {
@@ -221,6 +238,12 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
                 + $"set its values with `quil app secret set {project.Draft.Name} NAME`");
         }
         Copy(cancel);
+        var toolchains = ToolchainsOf(project, folder.Copy);
+        if (project is { Build: null, Flags.SkipsBuild: false })
+            Needed(toolchains, ProcessOf(project)).OfType<PythonToolchain>().FirstOrDefault()?.RefusePipfile();
+        foreach (var toolchain in toolchains)
+            toolchain.AddServer(say);
+        return toolchains;
     }
 
     void Copy(CancellationToken cancel)
@@ -233,9 +256,12 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
 
     async Task RunStepsAsync(Toolchain[] toolchains, bool hasDatabase, CancellationToken cancel)
     {
-        var starter = project.IsDetected ? Array.Find(toolchains, static one => one.FindCommand() is not null) : null;
         var shell = new BuildShell(folder.Copy.Root, say)
-        { MayUseNodesPackages = starter?.MayBeTooling != true, OnInstalled = OnInstalled, Target = Target };
+        {
+            RunsStandardSteps = project is { Build: null, Recipe.IsSite: false },
+            OnInstalled = OnInstalled,
+            Target = Target,
+        };
         foreach (var (name, value) in VariablesOf(toolchains, hasDatabase ? folder.PathOf("scratch.db") : null))
             shell.Variables[name] = value;
         if (!string.IsNullOrWhiteSpace(project.Build))
@@ -266,7 +292,7 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     /// <summary>A derived command is derived again, since it may name the build's output.</summary>
     AppProcess WithCommands(Toolchain[] toolchains, bool hasDatabase)
     {
-        var process = project.Manifest.Process!;
+        var process = ProcessOf(project);
         if (!process.HasWeb)
             say("the app has only workers, so it answers no requests");
         if (project.Recipe.Kind?.Web is { } inferred)
@@ -274,8 +300,6 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         if (!project.IsDetected || ProcessProject.Detect(toolchains) is not { } command)
             return process;
         say($"web: {command.Web}");
-        if (command.Note is { } note)
-            say(note);
         var migration = hasDatabase || Exports.ContainsKey(AddOns.DatabaseVariable) ? command.Migration : null;
         return process with { Web = command.Web, Release = process.Release ?? migration };
     }

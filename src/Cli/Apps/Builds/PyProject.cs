@@ -38,7 +38,11 @@ sealed partial class PyProject(SourceFolder source)
     public string? Manager => Array.Find(Managers, name => source.Has($"{name}.lock"))
         ?? Array.Find(Managers, name => Mentions($"[tool.{name}"));
 
-    bool HasPackage => Directory.Exists(source.PathOf("src")) || Mentions(".scripts]");
+    bool HasPackage => (Directory.Exists(source.PathOf("src")) || Mentions(".scripts]"))
+        && !NoPackageMode().IsMatch(source.Read(FileName));
+
+    [GeneratedRegex(@"^\s*package-mode\s*=\s*false", RegexOptions.Multiline)]
+    private static partial Regex NoPackageMode();
 
     [GeneratedRegex(@"^\s*\[\s*(project|tool\.poetry)\b", RegexOptions.Multiline)]
     private static partial Regex ProjectTable();
@@ -55,7 +59,7 @@ sealed partial class PyProject(SourceFolder source)
         return Manager switch
         {
             "uv" => [fetch, $"UV_LINK_MODE=copy {Own}/bin/{UvSync(venv)}"],
-            "poetry" => [fetch, $"{poetry} --only main --no-root", HasPackage ? $"{poetry} --only-root || true" : ""],
+            "poetry" => [fetch, $"{poetry} --only main --no-root", HasPackage ? $"{poetry} --only-root" : ""],
             _ =>
             [
                 $"{venv}/bin/python -c {ShellWord.Quote(RequirementLister)}",
@@ -67,8 +71,9 @@ sealed partial class PyProject(SourceFolder source)
     /// <returns>False if pip has to do it.</returns>
     public async Task<bool> TryInstallLockedAsync(BuildShell shell, string venv, CancellationToken cancel)
     {
-        if (Manager is not { } tool || !shell.Has(tool, "pip installs only project.dependencies, with no lock file"))
+        if (Manager is not { } tool)
             return false;
+        shell.Require(tool, source.Has($"{tool}.lock") ? $"{tool}.lock" : FileName);
         // Both tools could otherwise choose an interpreter that the nodes do not have.
         await shell.RunAsync($"python3 -m venv --without-pip {venv}", cancel);
         shell.Variables["VIRTUAL_ENV"] = shell.Variables["UV_PROJECT_ENVIRONMENT"] = source.PathOf(venv);
@@ -101,8 +106,7 @@ sealed partial class PyProject(SourceFolder source)
     async Task RunPoetryAsync(BuildShell shell, CancellationToken cancel)
     {
         await shell.RunAsync($"{PoetryInstall} --only main --no-root", cancel);
-        const string Otherwise = "the project's own package is not installed";
         if (HasPackage)
-            await shell.TryRunAsync($"{PoetryInstall} --only-root", Otherwise, cancel);
+            await shell.RunAsync($"{PoetryInstall} --only-root", cancel);
     }
 }

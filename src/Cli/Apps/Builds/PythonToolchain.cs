@@ -10,10 +10,11 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
     public const string Venv = ".venv";
 
     const string Requirements = "requirements.txt", Manage = "manage.py", DjangoFile = "db.sqlite3";
-    const string SkipStatic = "DISABLE_COLLECTSTATIC";
+    const string SkipStatic = "DISABLE_COLLECTSTATIC", Python = $"{Venv}/bin/python";
 
-    const string DevelopmentServer = "this is the framework's development server; for production, add a Procfile with "
-        + "a line such as `web: gunicorn ";
+    /// <summary>The environments of uv and Poetry have no pip.</summary>
+    const string AddGunicorn = $"{Python} -m ensurepip && {Python} -m pip install gunicorn";
+    const string HasGunicorn = $"{Python} -m gunicorn --version";
 
     /// <summary>A system package's own script, such as gunicorn, would not see the virtual environment.</summary>
     const string ScriptWriter = """
@@ -72,6 +73,11 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
 
     bool IsDjango => source.Read(Manage).Contains("django", StringComparison.Ordinal);
 
+    /// <summary>Also true if manage.py is in a subfolder.</summary>
+    bool UsesDjango => IsDjango || PackageList.Contains("django", StringComparison.OrdinalIgnoreCase);
+
+    string PackageList => source.Read(UsesProject ? "pyproject.toml" : Requirements);
+
     [GeneratedRegex(@"^Requirement already satisfied: (?<name>[\w.-]+)\S* in (?!.*\.venv/)")]
     private static partial Regex SystemPackage();
 
@@ -84,30 +90,28 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
     [GeneratedRegex(@"^\s*STATIC_ROOT\s*=", RegexOptions.Multiline)]
     private static partial Regex StaticRoot();
 
+    [GeneratedRegex("""^ASGI_APPLICATION\s*=\s*["'](?<module>[\w.]+)\.(?<name>\w+)""", RegexOptions.Multiline)]
+    private static partial Regex AsgiApplication();
+
     public override StartCommand? FindCommand()
     {
         if (IsDjango)
-        {
-            return new($"python3 {Manage} runserver --noreload --insecure $PORT")
-            {
-                Migration = $"python3 {Manage} migrate --noinput",
-                Note = $"{DevelopmentServer}PROJECT.wsgi`",
-            };
-        }
+            return new(DjangoServer()) { Migration = $"python3 {Manage} migrate --noinput" };
         if (Array.Find(["app.py", "main.py"], source.Has) is not { } file)
             return null;
-        // Unless the script chooses its port, these frameworks would listen on another one, or not at all.
         var (code, module) = (source.Read(file), Path.GetFileNameWithoutExtension(file));
-        if (PythonApps.IsStreamlit(code) && !PortSetting().IsMatch(code))
-            return new(PythonApps.Streamlit(file), file);
-        var app = PortSetting().IsMatch(code) ? Match.Empty : AppObject().Match(code);
-        var (framework, name) = app.Success || PortSetting().IsMatch(code)
-            ? (app.Groups["framework"].Value, app.Groups["name"].Value)
-            : (PythonApps.FrameworkOf(code, source.Read(UsesProject ? "pyproject.toml" : Requirements)), "app");
+        var app = AppObject().Match(code);
+        var (framework, name) = app.Success ? (app.Groups["framework"].Value, app.Groups["name"].Value)
+            : (PythonApps.FrameworkOf(code, PackageList), "app");
+        if (framework == "Flask" && PythonApps.RunsFlask(code, name))
+            return new(PythonServer.ForFlaskScript(file), file);
+        // Unless the script chooses its port, these frameworks would listen on another one, or not at all.
+        if (PortSetting().IsMatch(code))
+            return new($"python3 {file}", file);
         return framework switch
         {
-            "Flask" => new($"python3 -m flask --app {module} run --port $PORT", file)
-            { Note = $"{DevelopmentServer}{module}:app`" },
+            _ when PythonApps.IsStreamlit(code) => new(PythonApps.Streamlit(file), file),
+            "Flask" => new(PythonServer.For($"{module}:{PythonApps.FlaskAppIn(code, name)}"), file),
             "FastAPI" => new($"python3 -m uvicorn {module}:{name} --port $PORT", file),
             _ => new($"python3 {file}", file),
         };
@@ -125,13 +129,31 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
 
     public override ImageSteps StepsInImage()
     {
-        const string Python = $"{Venv}/bin/python";
         string[] install = UsesProject ? Project.CommandsInImage(Venv)
             : [$"{Python} -m pip install {(source.Has(Requirements) ? $"-r {Requirements}" : "django")}"];
         var collect = IsDjango && StaticRoot().IsMatch(DjangoSettings())
             ? $"[ -n \"${SkipStatic}\" ] || {Python} {Manage} collectstatic --noinput" : "";
-        return new([$"python3 -m venv {Venv}", .. install, collect])
+        var server = PythonServer.IsUsedBy(Web) ? $"{HasGunicorn} 2>/dev/null || ({AddGunicorn})" : "";
+        var settings = UsesDjango && Web is not ProcessProject.Undecided ? DjangoProduction.ActivateInImage : "";
+        return new([$"python3 -m venv {Venv}", .. install, server, collect, settings])
         { Variables = { ["PIP_DISABLE_PIP_VERSION_CHECK"] = "1", ["PIP_NO_CACHE_DIR"] = "1" } };
+    }
+
+    public override void AddServer(Action<string> say)
+    {
+        PythonServer.AddLoader(source, Web);
+        if (UsesDjango)
+            DjangoProduction.Add(source, say);
+    }
+
+    /// <exception cref="CliException">The standard steps would leave out the project's packages.</exception>
+    public void RefusePipfile()
+    {
+        if (!source.Has(Requirements) && !UsesProject && source.Has("Pipfile"))
+        {
+            throw new CliException(ExitCode.Usage, "Settings", "the standard steps cannot install a Pipfile",
+                $"run `pipenv requirements > {Requirements}`, or set `build` in app.conf; `build = \"\"` skips them");
+        }
     }
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
@@ -141,7 +163,10 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         // With this, compiled modules record the hash of their source instead of its time.
         shell.Variables["SOURCE_DATE_EPOCH"] = "946684800";
         shell.Variables["PYTHONDONTWRITEBYTECODE"] = shell.Variables["PIP_DISABLE_PIP_VERSION_CHECK"] = "1";
-        await (UsesProject ? InstallProjectAsync(shell, cancel) : InstallWithPipAsync(shell, project: null, cancel));
+        if (!UsesProject || !await Project.TryInstallLockedAsync(shell, Venv, cancel))
+            await InstallWithPipAsync(shell, UsesProject ? Project : null, cancel);
+        else if (PythonServer.IsUsedBy(Web) && !await shell.SucceedsAsync(HasGunicorn, cancel))
+            await shell.RunAsync(AddGunicorn, cancel);
         if (IsDjango && !shell.Variables.ContainsKey(SkipStatic) && StaticRoot().IsMatch(DjangoSettings()))
             await CollectStaticAsync(shell, cancel);
     }
@@ -152,9 +177,9 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         {
             foreach (var entry in new SourceFolder(venv.FullName).Walk(static _ => false).Where(MayNameFolder))
                 ReplacePath(entry.Info.FullName, builtAt);
+            if (UsesDjango)
+                DjangoProduction.Activate(new(venv.FullName));
         }
-        if (!source.Has(Requirements) && !UsesProject && source.Has("Pipfile"))
-            say($"the standard build ignores the packages in Pipfile; list them in {Requirements}");
         if (!IsDjango || !DjangoSettings().Contains(DjangoFile, StringComparison.Ordinal))
             return;
         if (!hasDatabase)
@@ -179,25 +204,13 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         return local with { Packages = [.. local.Packages.IntersectBy(used, static one => one.Split("==")[0])] };
     }
 
-    async Task InstallProjectAsync(BuildShell shell, CancellationToken cancel)
+    /// <summary>With Daphne, Django's own server would have been an ASGI server, which WebSockets need.</summary>
+    string DjangoServer()
     {
-        try
-        {
-            if (!await Project.TryInstallLockedAsync(shell, Venv, cancel))
-                await InstallWithPipAsync(shell, Project, cancel);
-        }
-        catch (CliException e) when (e.Code == BuildShell.Failed && shell.MayUseNodesPackages)
-        {
-            shell.Say("warning: the packages of pyproject.toml could not be installed, so they are not deployed, "
-                + "and the nodes must have them");
-            // An incomplete environment could hide the nodes' packages, and would need this version of Python.
-            if (Directory.Exists(source.PathOf(Venv)))
-                Directory.Delete(source.PathOf(Venv), recursive: true);
-            _systemPackages.Clear();
-            shell.Variables["PYTHONNOUSERSITE"] = "1";
-            if (IsDjango)
-                await InstallWithPipAsync(shell, project: null, cancel);
-        }
+        var settings = DjangoSettings();
+        return AsgiApplication().Match(settings) is { Success: true } asgi
+            && (settings + PackageList).Contains("daphne", StringComparison.OrdinalIgnoreCase)
+            ? $"python3 -m daphne --port $PORT {asgi.Groups["module"]}:{asgi.Groups["name"]}" : PythonServer.Django;
     }
 
     async Task InstallWithPipAsync(BuildShell shell, PyProject? project, CancellationToken cancel)
@@ -206,16 +219,21 @@ sealed partial class PythonToolchain(SourceFolder source) : Toolchain
         var wanted = source.Has(Requirements) ? $"-r {Requirements}"
             : project is null ? "django"
             : await project.ListForPipAsync(shell, Venv, cancel) + (IsDjango ? " django" : "");
-        await shell.RunAsync($"{Venv}/bin/python -m pip install {wanted}", cancel, line =>
-        {
-            if (SystemPackage().Match(line) is { Success: true } match)
-                _systemPackages.Add(match.Groups["name"].Value);
-        });
+        await InstallAsync(wanted);
+        // Beside requirements with hashes, pip would refuse one without.
+        if (PythonServer.IsUsedBy(Web))
+            await InstallAsync("gunicorn");
         if (_systemPackages.Count > 0)
         {
             await File.WriteAllTextAsync(source.PathOf("../add_scripts.py"), ScriptWriter, cancel);
             await shell.RunAsync($"{Venv}/bin/python ../add_scripts.py {string.Join(' ', _systemPackages)}", cancel);
         }
+
+        Task InstallAsync(string packages) => shell.RunAsync($"{Python} -m pip install {packages}", cancel, line =>
+        {
+            if (SystemPackage().Match(line) is { Success: true } match)
+                _systemPackages.Add(match.Groups["name"].Value);
+        });
     }
 
     /// <summary>Scripts, and the pointers to packages that were installed with <c>-e</c>.</summary>

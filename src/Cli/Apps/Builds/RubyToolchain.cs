@@ -6,9 +6,7 @@ namespace QuilActors.Cli.Apps;
 sealed partial class RubyToolchain(SourceFolder source) : Toolchain
 {
     const string Gemfile = "Gemfile", Settings = ".bundle/config", Rails = "bin/rails";
-
-    /// <summary>An app that cannot use the system's gems fails to start, and so does not go live.</summary>
-    const string WithoutGems = "no gems are deployed, and the nodes must have them";
+    const string Precompile = $"bundle exec ruby {Rails} assets:precompile";
 
     static readonly string[] OwnSettings = ["BUNDLE_PATH: \"vendor/bundle\"", "BUNDLE_WITHOUT: \"development:test\""];
 
@@ -47,7 +45,10 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
         ["RAILS_SERVE_STATIC_FILES"] = "1",
     };
 
-    bool HasAssets => source.Has(Rails) && Directory.Exists(source.PathOf("app/assets"));
+    /// <summary>Without one of these gems, Rails has no task that compiles them.</summary>
+    bool HasAssets => source.Has(Rails) && Directory.Exists(source.PathOf("app/assets"))
+        && !source.Read("config/application.rb").Contains("api_only = true", StringComparison.Ordinal)
+        && AssetGem().IsMatch(source.Read(Gemfile) + source.Read($"{Gemfile}.lock"));
 
     /// <summary>It names SQLite's adapter differently from other libraries.</summary>
     public bool UsesActiveRecord => ActiveRecordGem().IsMatch(source.Read(Gemfile));
@@ -57,6 +58,9 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
 
     [GeneratedRegex("""^\s*ruby\s+["']([^#\n]+)["']""", RegexOptions.Multiline)]
     private static partial Regex Release();
+
+    [GeneratedRegex(@"^[^#\n]*\b(sprockets|propshaft|webpacker|shakapacker|vite_ruby)", RegexOptions.Multiline)]
+    private static partial Regex AssetGem();
 
     [GeneratedRegex("^(---|BUNDLE_(PATH|WITHOUT):)")]
     private static partial Regex ReplacedSetting();
@@ -71,24 +75,20 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
 
     public override async Task BuildAsync(BuildShell shell, CancellationToken cancel)
     {
-        _isInstalled = shell.Has("bundle", WithoutGems) && await TryInstallAsync(shell, cancel);
-        if (!_isInstalled || !HasAssets)
+        shell.Require("bundle", Gemfile);
+        await InstallAsync(shell, cancel);
+        _isInstalled = true;
+        if (!HasAssets)
             return;
         shell.Variables.TryAdd("RAILS_ENV", "production");
         shell.Variables.TryAdd("SECRET_KEY_BASE", "only-for-the-build");
-        await shell.TryRunAsync($"bundle exec ruby {Rails} assets:precompile", "assets may be missing", cancel);
+        await shell.RunAsync(Precompile, cancel);
     }
 
     public override ProjectKind? Infer() => source.Has("_config.yml")
         ? new("a Jekyll site") { Generator = "JEKYLL_ENV=production bundle exec jekyll build" } : null;
 
-    public override ImageSteps StepsInImage() => new(
-    [
-        "bundle install",
-        .. Enumerable.Repeat(
-            $"bundle exec ruby {Rails} assets:precompile || echo 'warning: assets may be missing'", HasAssets ? 1 : 0),
-        $"rm -f {Settings}",
-    ])
+    public override ImageSteps StepsInImage() => new("bundle install", HasAssets ? Precompile : "", $"rm -f {Settings}")
     {
         Variables = { ["SECRET_KEY_BASE"] = "only-for-the-build" },
         Lasting = new(Production) { ["BUNDLE_PATH"] = "/app/vendor/bundle", ["BUNDLE_WITHOUT"] = "development:test" },
@@ -97,15 +97,13 @@ sealed partial class RubyToolchain(SourceFolder source) : Toolchain
     public override bool IsDependency(string name) => _isInstalled && name == "vendor";
 
     /// <summary>The project's own settings outrank variables, and also apply on the nodes.</summary>
-    async Task<bool> TryInstallAsync(BuildShell shell, CancellationToken cancel)
+    async Task InstallAsync(BuildShell shell, CancellationToken cancel)
     {
         var given = source.Read(Settings).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
         string[] changed = ["---", .. given.Where(static line => !ReplacedSetting().IsMatch(line)), .. OwnSettings];
         source.Replace(Settings, string.Join('\n', changed));
         shell.Variables["BUNDLE_APP_CONFIG"] = shell.Variables["BUNDLE_GEMFILE"] = null;
-        var isInstalled = await shell.TryRunAsync("bundle install", WithoutGems, cancel);
-        var deployed = (isInstalled ? changed : given).Where(static line => !HostSetting().IsMatch(line));
-        source.Replace(Settings, string.Join('\n', deployed));
-        return isInstalled;
+        await shell.RunAsync("bundle install", cancel);
+        source.Replace(Settings, string.Join('\n', changed.Where(static line => !HostSetting().IsMatch(line))));
     }
 }

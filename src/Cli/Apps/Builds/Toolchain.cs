@@ -9,6 +9,9 @@ abstract class Toolchain
     /// <summary>Whether the folder has a project of this language.</summary>
     public abstract bool Matches { get; }
 
+    /// <summary>The app's web command; null if it has none, or if that is not known yet.</summary>
+    public string? Web { get; set; }
+
     /// <summary>Whether its files may only describe the tools of a project in another language.</summary>
     public virtual bool MayBeTooling => false;
 
@@ -30,7 +33,7 @@ abstract class Toolchain
     /// <summary>The program that tells the runtime's version.</summary>
     public abstract string Tool { get; }
 
-    /// <summary>The project's package manager, if a build can do without it.</summary>
+    /// <summary>The project's package manager, if the runtime does not bring it.</summary>
     public virtual string? Manager => null;
 
     /// <summary>Null if the project names no version.</summary>
@@ -64,6 +67,17 @@ abstract class Toolchain
     /// <param name="builds">Whether the standard steps will run.</param>
     public virtual bool IsInstalled(LocalTools tools, bool builds) => tools.Has(Tool);
 
+    /// <summary>Precedes a build with the installed runtime.</summary>
+    /// <exception cref="CliException">The machine lacks something that the app needs.</exception>
+    public virtual void Require(LocalTools tools, FlagAdvice advice)
+    {
+    }
+
+    /// <summary>Adds the <see cref="ServerFiles"/> to the copy, before every kind of build.</summary>
+    public virtual void AddServer(Action<string> say)
+    {
+    }
+
     public abstract Task BuildAsync(BuildShell shell, CancellationToken cancel);
 
     /// <summary>The counterpart of <see cref="BuildAsync"/> in the official image.</summary>
@@ -89,6 +103,4 @@ sealed record StartCommand(string Web, params string[] Programs)
 {
     /// <summary>The release command, if the app has a database.</summary>
     public string? Migration { get; init; }
-
-    public string? Note { get; init; }
 }

@@ -14,8 +14,11 @@ static partial class PythonApps
         RegexOptions.Multiline)]
     private static partial Regex AppObject();
 
-    [GeneratedRegex(@"^def (create|make)_app\(", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^def (?<name>(create|make)_app)\(", RegexOptions.Multiline)]
     private static partial Regex Factory();
+
+    [GeneratedRegex(@"^[^#\n]*?\b(?<name>\w+(\(\))?)\.run\(", RegexOptions.Multiline)]
+    private static partial Regex RunCall();
 
     [GeneratedRegex(@"^import streamlit\b", RegexOptions.Multiline)]
     private static partial Regex StreamlitImport();
@@ -32,6 +35,16 @@ static partial class PythonApps
     /// <param name="requirements">The text that lists the project's packages.</param>
     public static string FrameworkOf(string code, string requirements) => !ForeignApp().IsMatch(code) ? ""
         : Array.Find(["FastAPI", "Flask"], one => requirements.Contains(one, StringComparison.OrdinalIgnoreCase)) ?? "";
+
+    /// <summary>Whether a script starts Flask's own server.</summary>
+    public static bool RunsFlask(string code, string name) => RunCall().Matches(code)
+        .Any(call => call.Groups["name"].Value is var called && (called == name || called is "app" or "create_app()"));
+
+    /// <summary>The app of a module, as Gunicorn names it.</summary>
+    /// <param name="name">The variable that gets the app, which may be within a factory.</param>
+    public static string FlaskAppIn(string code, string name)
+        => AppObject().Match(code) is { Success: true } app ? app.Groups["name"].Value
+            : Factory().Match(code) is { Success: true } factory ? $"{factory.Groups["name"]}()" : name;
 
     public static bool IsStreamlit(string code) => StreamlitImport().IsMatch(code);
 
@@ -51,28 +64,27 @@ static partial class PythonApps
             if (AppObject().Match(code) is not { Success: true } app)
                 continue;
             var isFlask = app.Groups["framework"].Value is "Flask" or "create_app" && usesFlask;
-            return isFlask ? Flask(file, $":{app.Groups["name"]}")
-                : Server("an ASGI", file, "uvicorn {0}:" + app.Groups["name"]);
+            return isFlask ? Flask(file, code)
+                : Server("an ASGI", file, module => $"python3 -m uvicorn {module}:{app.Groups["name"]} --port $PORT");
         }
-        if (usesFlask && modules.Find(static one => Factory().IsMatch(one.Code)).File is { } factory)
-            return Flask(factory, "");
+        if (usesFlask && modules.Find(static one => Factory().IsMatch(one.Code)) is { File: not null } factory)
+            return Flask(factory.File, factory.Code);
         if (modules.Find(static one => IsStreamlit(one.Code)).File is { } script)
             return new("a Streamlit app") { Web = Streamlit(script) };
         return source.Has("mkdocs.yml")
             ? new("an MkDocs site") { Generator = ".venv/bin/python -m mkdocs build" } : null;
     }
 
-    static ProjectKind Flask(string file, string name) => Server("a Flask", file, $"flask --app {{0}}{name} run");
+    static ProjectKind Flask(string file, string code)
+        => Server("a Flask", file, module => PythonServer.For($"{module}:{FlaskAppIn(code, "app")}"));
 
-    /// <param name="command">With <c>{0}</c> for the module.</param>
-    static ProjectKind Server(string title, string file, string command)
+    /// <param name="command">Gets the name of the module.</param>
+    static ProjectKind Server(string title, string file, Func<string, string> command)
     {
         // By convention, src is not a package, but holds them.
         var isBelow = file.StartsWith("src/", StringComparison.Ordinal);
         var module = string.Join('.', file[..^3].Split('/').Skip(isBelow && file.Count('/') > 1 ? 1 : 0)
             .Where(static part => part != "__init__"));
-        var line = command.Replace("{0}", module, StringComparison.Ordinal);
-        return new($"{title} app in {file}")
-        { Web = $"{(isBelow ? "PYTHONPATH=src " : "")}python3 -m {line} --port $PORT" };
+        return new($"{title} app in {file}") { Web = $"{(isBelow ? "PYTHONPATH=src " : "")}{command(module)}" };
     }
 }

@@ -11,6 +11,9 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>The error code of a command that failed.</summary>
     public const string Failed = "BuildFailed";
 
+    /// <summary>The error code if the machine lacks what the app itself needs.</summary>
+    public const string NoTool = "NoTool";
+
     /// <summary>The exit code of a POSIX shell for a missing program.</summary>
     const int CommandNotFound = 127;
 
@@ -20,9 +23,8 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>Changes to the developer's environment. Null removes a variable.</summary>
     public Dictionary<string, string?> Variables { get; } = new() { ["NO_COLOR"] = "1" };
 
-    /// <summary>Whether the app is deployed even if the packages of its pyproject.toml or composer.json cannot be
-    /// installed. Version 0.4.0 ignored those files, so its apps may rely on the nodes' packages.</summary>
-    public bool MayUseNodesPackages { get; init; }
+    /// <summary>Whether the commands are the standard steps of an app, which its app.conf can replace.</summary>
+    public bool RunsStandardSteps { get; init; }
 
     /// <summary>Is called between the steps of a <see cref="NodeBuild"/>, and may end it with an exception.</summary>
     public Action? OnInstalled { get; init; }
@@ -32,43 +34,38 @@ sealed class BuildShell(string folder, Action<string> say)
 
     public string SearchPath => Variables.GetValueOrDefault("PATH") ?? Programs.SearchPath;
 
+    string Outcome => "nothing was deployed"
+        + (RunsStandardSteps ? " (`build` in app.conf replaces the steps, and `build = \"\"` skips them)" : "");
+
     public void Say(string line) => say(line);
 
-    /// <summary>Whether the developer has the project's own tool. If not, it warns.</summary>
-    /// <param name="otherwise">What the build does without it.</param>
-    public bool Has(string tool, string otherwise)
-    {
-        var path = SearchPath;
-        // On Windows, a tool may be a script instead of an .exe file.
-        if (Programs.Find(tool, path).Any() || Programs.Folders(path).Any(one => File.Exists(Path.Combine(one, tool))))
-            return true;
-        say($"warning: the project uses {tool}, which is not on your PATH, so {otherwise}");
-        return false;
-    }
+    /// <summary>On Windows, a tool may be a script instead of an .exe file.</summary>
+    public bool Has(string tool) => Programs.Find(tool, SearchPath).Any()
+        || Programs.Folders(SearchPath).Any(one => File.Exists(Path.Combine(one, tool)));
 
-    /// <summary>Runs a step that some apps can do without. If it fails, it warns.</summary>
-    public async Task<bool> TryRunAsync(
-        string command, string otherwise, CancellationToken cancel, Action<string>? onLine = null)
+    /// <param name="file">The project's file that only this tool reads.</param>
+    /// <exception cref="CliException">The tool is missing.</exception>
+    public void Require(string tool, string file)
     {
-        try
+        if (!Has(tool))
         {
-            await RunAsync(command, cancel, onLine);
-            return true;
-        }
-        catch (CliException e) when (e.Code == Failed)
-        {
-            say($"warning: `{command}` failed, so {otherwise}");
-            return false;
+            throw new CliException(ExitCode.Failed, Failed,
+                $"the packages of {file} need {tool}, which is not on the PATH; {Outcome}", $"install {tool}");
         }
     }
 
     /// <summary>Runs a command that is only a question, and so stays out of the log.</summary>
-    public async Task<bool> SucceedsAsync(string command, CancellationToken cancel)
+    /// <returns>Its output; null if it has failed.</returns>
+    public async Task<string?> AskAsync(string command, CancellationToken cancel)
     {
         var start = StartInfo(command);
         start.RedirectStandardError = true;
-        return (await Process.RunAndCaptureTextAsync(start, cancel)).ExitStatus.ExitCode == 0;
+        var result = await Process.RunAndCaptureTextAsync(start, cancel);
+        return result.ExitStatus.ExitCode == 0 ? result.StandardOutput : null;
     }
+
+    public async Task<bool> SucceedsAsync(string command, CancellationToken cancel)
+        => await AskAsync(command, cancel) is not null;
 
     /// <param name="onLine">Also receives the output.</param>
     /// <exception cref="CliException">The command failed.</exception>
@@ -97,7 +94,8 @@ sealed class BuildShell(string folder, Action<string> say)
         cancel.ThrowIfCancellationRequested();
         if (process.ExitCode != 0)
             throw new CliException(ExitCode.Failed, Failed,
-                $"the build command failed with exit code {process.ExitCode}; nothing was deployed",
+                $"{(RunsStandardSteps ? $"the step `{command}`" : "the build command")} failed with exit code "
+                    + $"{process.ExitCode}; {Outcome}",
                 process.ExitCode == CommandNotFound ? $"install the programs that `{command}` needs" : null);
     }
 
