@@ -22,8 +22,6 @@ public sealed class PhpProductionServerTests(RunningNetwork network)
             .Write("data/.htaccess", "Require all denied")
             .Write("old/.htaccess", "<IfModule mod_access_compat.c>\nDeny from all\n</IfModule>")
             .Write("open/.htaccess", "<If true>\nRequire all granted\n</If>").Write("open/map.db", "map")
-            .Write("tls/.htaccess", "RewriteEngine On\nRewriteCond %{HTTPS} off\nRewriteRule ^ https://a.example [R]")
-            .Write("tls/index.php", "<?php echo $_SERVER['HTTPS'];")
             .Write(".well-known/a.txt", "known").Write("style.css", "style");
         string[] hidden = ["data/a.txt", "old/a.txt", "users.sqlite", "a/b.DB-wal", ".hidden/a.txt", "index.php.bak"];
         foreach (var path in hidden)
@@ -39,12 +37,31 @@ public sealed class PhpProductionServerTests(RunningNetwork network)
         string[] paths = ["/", "/route/a.db", "/items/7", "/style.css", "/.well-known/a.txt", "/open/map.db"];
         Assert.Equal(["word /", "word /route/a.db", "item 7", "style", "known", "map"],
             await Task.WhenAll(paths.Select(path => app.GetAsync(path))));
-        using var plain = await app.SendAsync(HttpMethod.Get, "/tls/");
-        using var secure = await app.SendAsync(HttpMethod.Get, "/tls/", headers: ("X-Forwarded-Proto", "https"));
-        Assert.Equal((HttpStatusCode.Found, "on"), (plain.StatusCode, await secure.Content.ReadAsStringAsync()));
         using var broken = await app.SendAsync(HttpMethod.Get, "/broken.php");
         Assert.Equal((500, ""), ((int)broken.StatusCode, await broken.Content.ReadAsStringAsync()));
         await app.WaitForLogAsync(Secret);
+    }
+
+    /// <summary>The network has no TLS, so a page sends its own server the headers of such a request.</summary>
+    [ProcessFact("php", Apache)]
+    public async Task Rules_see_the_scheme_and_the_address_of_the_visitor()
+    {
+        await using var app = new TestApp(network, "php-proxied").Configure("").Write("index.php", """
+                <?php
+                $header = "Host: shop.example\r\nX-Forwarded-Proto: https\r\nX-Forwarded-For: 192.0.2.1";
+                $context = stream_context_create(['http' => ['header' => $header, 'follow_location' => 0]]);
+                $answer = get_headers("http://127.0.0.1:{$_ENV['PORT']}{$_SERVER['QUERY_STRING']}", true, $context);
+                echo explode(' ', $answer[0])[1];
+                """)
+            .Write("tls/.htaccess", "RewriteEngine On\nRewriteCond %{HTTPS} off\nRewriteRule ^ https://a.example [R]")
+            .Write("tls/index.php", "<?php http_response_code($_SERVER['HTTPS'] == 'on' ? 200 : 500);")
+            .Write("local/.htaccess", "Require local").Write("local/a.txt", Secret);
+        await app.DeployAsync();
+
+        using var plain = await app.SendAsync(HttpMethod.Get, "/tls/");
+
+        Assert.Equal(HttpStatusCode.Found, plain.StatusCode);
+        Assert.Equal(("200", "403"), (await app.GetAsync("/?/tls/"), await app.GetAsync("/?/local/a.txt")));
     }
 
     [ProcessFact("php", Apache)]

@@ -82,8 +82,6 @@ static class ApacheFiles
         RemoteIPInternalProxy 127.0.0.1
         SetEnvIf Request_Method . QUIL_HTTPS=off
         SetEnvIf X-Forwarded-Proto ^https$ HTTPS=on QUIL_HTTPS=on
-        Header always edit Location ^http: https: \
-          "expr=reqenv('HTTPS') == 'on' && resp('Location') -strmatch 'http://%{HTTP_HOST}/*'"
 
         PHPIniDir "${QUIL_INI}"
         php_admin_flag display_errors off
