@@ -32,10 +32,12 @@ public sealed class DataFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lost_repetition_names_the_option_that_keeps_it()
+    public async Task A_repetition_is_refused_without_the_option_that_keeps_it()
     {
         const string Json = """{"a":[2,1,2]}""";
-        Assert.Contains("--ordered 'a'", (await RunAsync("t.json", Json, "parse")).Error, StringComparison.Ordinal);
+        var (exit, _, error) = await RunAsync("t.json", Json, "parse");
+        Assert.NotEqual(0, exit);
+        Assert.Contains("--ordered 'a'", error, StringComparison.Ordinal);
         Assert.Equal((0, "v\r\n2\r\n1\r\n2\r\n", ""), await RunAsync("t.json", Json,
             "query", "SELECT ?v { ?r data:a [ data:_position ?at ; data:_value ?v ] } ORDER BY ?at",
             "--format", "csv", "--ordered", "a", "--data"));

@@ -10,15 +10,12 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
     /// <summary>The size limit of a .json file, which is parsed in memory.</summary>
     public const int WholeBytesMax = 256 << 20;
 
-    const int WarningsMax = 20;
-
     static readonly Term Value = DataNames.Word("_value");
 
     static readonly JsonDocumentOptions Lenient
         = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
     readonly Records _records = new(shape, blanks);
-    readonly HashSet<string> _warned = [];
     long _keyed;
     bool _losesOrder;
 
@@ -180,10 +177,11 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
     void NoteUnordered(HashSet<Term> earlier, Term item, string name)
     {
         _losesOrder |= earlier.Count > 0;
-        if (earlier.Add(item) || _warned.Count >= WarningsMax || !_warned.Add(name))
+        if (earlier.Add(item))
             return;
         var (shown, repeated) = (GraphException.Excerpt(name), GraphException.Excerpt(item.Text));
-        Report.Warn($"the array {shown} of document {Report.Count + 1} repeats '{repeated}', which is stored once",
+        throw new GraphException(GraphFault.Syntax,
+            $"the array {shown} of document {Report.Count + 1} repeats '{repeated}', which would be stored only once",
             $"keep order and repetitions with --ordered '{shown}'");
     }
 

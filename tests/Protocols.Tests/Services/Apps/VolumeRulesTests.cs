@@ -39,6 +39,18 @@ public sealed class VolumeRulesTests
     }
 
     [Fact]
+    public void A_first_volume_does_not_take_instances_from_a_scaled_app()
+    {
+        _world.Apply(Deploy(Web));
+        _world.Apply(Scale(3));
+        Assert.Contains("quil app scale shop web=1", _world.Ask(Deploy(Keeping("/data"))).Message);
+
+        _world.Apply(Scale(1));
+        _world.Apply(Deploy(Keeping("/data")));
+        Assert.Equal(2, _world.App.Version);
+    }
+
+    [Fact]
     public void A_deploy_token_keeps_or_narrows_the_folders()
     {
         Check("/data/git");

@@ -72,7 +72,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         if (manifest.Process is not null || manifest.IsProcessFunction)
             ProcessRules.RequireMayDeploy(tx);
         RequireSettled();
-        if (manifest.Process is { IsStateful: true } next && Plan.Scale.GetValueOrDefault(next.MainType) > 1)
+        if (manifest.Process is { IsStateful: true } next && Plan.Live is { HasLog: false }
+            && Plan.Scale.GetValueOrDefault(next.MainType) > 1)
         {
             throw new Refusal(AppCalls.Conflict, "that version has a database or a volume, which only one instance can "
                 + $"hold; first run `quil app scale {app.Name} {next.MainType}=1`");
