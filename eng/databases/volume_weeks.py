@@ -91,6 +91,7 @@ class Drill:
         home.nodes = home.nodes[:1]
         with running(app=(), nodes=home.nodes, home=str(home.folder)) as network:
             home.processes["n1"] = network.up
+            home.insist("backup", "resume")
             home.check_files(APP)
             self.check_rows(APP, self.rows)
 

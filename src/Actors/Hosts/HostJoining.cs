@@ -23,7 +23,16 @@ static class HostJoining
             writer.Bytes(token.Bytes);
             writer.Flag(onlyChecks);
         }), cancel);
-        return (await frames.ReadAsync(HostLimits.RequestBytesMax, cancel)).Expect().Read(HostWelcome.Read);
+        var welcome = (await frames.ReadAsync(HostLimits.RequestBytesMax, cancel)).Expect().Read(HostWelcome.Read);
+        try
+        {
+            var time = await frames.ReadAsync(HostLimits.RequestBytesMax, cancel);
+            return welcome with { Time = Instant.FromUnixMilliseconds(time.Read(static (ref r) => r.I64())) };
+        }
+        catch (IOException)
+        {
+            return welcome;
+        }
     }
 
     /// <summary>A token that no member has issued costs the service table nothing.</summary>
@@ -35,7 +44,7 @@ static class HostJoining
         using var limit = new TimeLimit(services.System, HostLimits.RequestWaitMax, cancel);
         var frames = new FrameStream(stream);
         var request = await frames.ReadAsync(HostLimits.RequestBytesMax, limit.Token);
-        HostFrame response;
+        HostFrame[] response;
         try
         {
             var (token, onlyChecks) = request.Read(static (ref r) => (r.Bytes(JoinToken.BytesMax).ToArray(), r.Flag()));
@@ -47,11 +56,13 @@ static class HostJoining
             var listing = PoolCalls.Read(await services.Table.AskAsync(
                 onlyChecks ? PoolCalls.Check(claim) : PoolCalls.Claim(claim), limit.Token));
             var name = listing.Hosts is [var host] ? host.Row.Name : "";
-            response = new HostWelcome(name, listing.Invitations[0].Row.Pool).ToFrame();
+            var now = (Clock.Agreed(services.System) ?? Clock.Now(services.System)).UnixMilliseconds;
+            response = [new HostWelcome(name, listing.Invitations[0].Row.Pool).ToFrame(),
+                HostFrame.Of(HostFrameKind.Time, writer => writer.I64(now))];
         }
         catch (Refusal refusal)
         {
-            response = HostFrame.Refusing(refusal);
+            response = [HostFrame.Refusing(refusal)];
         }
         await frames.WriteAsync(response, limit.Token);
     }

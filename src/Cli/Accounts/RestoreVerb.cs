@@ -8,6 +8,8 @@ namespace QuilActors.Cli.Accounts;
 /// <summary><c>quil account restore</c>: creates a home from a recovery phrase and the account's holders.</summary>
 static class RestoreVerb
 {
+    public const string Held = "its apps and backups wait for `quil backup resume`, since the original may still run";
+
     const string AddressHint = "use --holder /ip4/HOST/tcp/PORT/p2p/ID, which a holder prints when it starts";
 
     public static Command Build(CliContext context)
@@ -132,7 +134,7 @@ static class RestoreVerb
             .. report.Omitted.Select(static name => ("left out", name)),
         ]);
         context.Say(parsed, home is null ? "the recovery point can be read; nothing was changed"
-            : $"restored; start it with: quil up --home {ShellWord.Quote(home)}");
+            : $"restored; start it with: quil up --home {ShellWord.Quote(home)}\n{Held}");
         return report is { RecoveryPoint.OmittedObjects: 0, UnreadableStripes: 0 } ? ExitCode.Ok
             : throw new CliException(ExitCode.Integrity, "Incomplete",
                 $"the account is usable, with {Units.Count(report.RecoveryPoint.OmittedObjects, "object")} left out "

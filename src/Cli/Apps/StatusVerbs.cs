@@ -8,13 +8,7 @@ static class StatusVerbs
     public static Command List(CliContext context)
         => Verb.Ask(context, "ls", "List apps with their calls and errors", async (parsed, admin, print, cancel) =>
         {
-            var apps = new List<AppView>();
-            for (string? cursor = ""; cursor is not null;)
-            {
-                var page = await admin.CallAsync(AppRoutes.List.With(AppRoutes.Cursor, cursor), cancel);
-                apps.AddRange(page.Items);
-                cursor = page.Next;
-            }
+            var apps = await ListAsync(admin, cancel);
             print.List(apps, AppViewJson.Default.AppView,
                 new("APP", app => app.Name), new("VERSION", app => $"{app.Version}", Right: true), new("STATE", State),
                 new("NODES", app => $"{app.Nodes.Count(node => node.State == AppNodeView.Current)}/{app.Nodes.Count}"),
@@ -26,6 +20,18 @@ static class StatusVerbs
             if (apps.Count == 0 && print.IsTable)
                 context.Say(parsed, "no apps yet; try `quil app new hello && quil app deploy hello`");
         });
+
+    public static async Task<List<AppView>> ListAsync(AdminClient admin, CancellationToken cancel)
+    {
+        var apps = new List<AppView>();
+        for (string? cursor = ""; cursor is not null;)
+        {
+            var page = await admin.CallAsync(AppRoutes.List.With(AppRoutes.Cursor, cursor), cancel);
+            apps.AddRange(page.Items);
+            cursor = page.Next;
+        }
+        return apps;
+    }
 
     public static Command Show(CliContext context)
     {

@@ -50,7 +50,7 @@ sealed class RepositoryOptions(CliContext context)
             ("backup", view.Id), ("made", printer.Time(view.Contents!.Time)),
             ("contents", RestoreVerb.ContentsOf(view.Contents)), ("size", Units.Bytes(view.Bytes)));
         context.Say(parsed, home is null ? "the words open the backup, and all of it is intact; nothing was changed"
-            : $"restored as a network of one member, with its backup schedule; `{StartCommand(home)}` starts it");
+            : $"restored as a network of one member; `{StartCommand(home)}` starts it\n{RestoreVerb.Held}");
         return view.Losses == 0 ? ExitCode.Ok : throw ScheduleVerbs.Incomplete(view.Losses);
     }
 

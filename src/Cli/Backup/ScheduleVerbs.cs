@@ -1,3 +1,4 @@
+using QuilActors.Cli.Apps;
 using QuilActors.Protocols.Services.Backups;
 
 namespace QuilActors.Cli.Backup;
@@ -12,6 +13,7 @@ static class ScheduleVerbs
             => Print(printer, await admin.CallAsync(BackupRoutes.GetStatus, cancel))),
         Now(context),
         List(context),
+        Resume(context),
         Verb.Ask(context, "unschedule", "Stop making backups; deletes none", static async (_, admin, printer, cancel)
             => Print(printer, await admin.CallAsync(BackupRoutes.Unschedule, cancel))),
     ];
@@ -74,6 +76,20 @@ static class ScheduleVerbs
                 throw Incomplete(losses);
         }, all);
     }
+
+    static Command Resume(CliContext context)
+        => Verb.Ask(context, "resume", "Start the apps and the backups of a restored network",
+            async (parsed, admin, printer, cancel) =>
+        {
+            foreach (var app in (await StatusVerbs.ListAsync(admin, cancel)).Where(static one => one.IsRestored == true))
+            {
+                await admin.CallAsync(AppRoutes.Enable.With(AppRoutes.App, app.Name), cancel);
+                context.Say(parsed, $"{app.Name} is enabled");
+            }
+            var status = await admin.CallAsync(BackupRoutes.GetStatus, cancel);
+            Print(printer, status.IsPaused == true
+                ? await admin.CallAsync(BackupRoutes.Schedule, new BackupScheduleRequest(), cancel) : status);
+        });
 
     static Command List(CliContext context)
     {

@@ -62,7 +62,13 @@ sealed class HostJoinVerb(CliContext context, ParseResult parsed, ServerSetup se
         if (joining is { HasClaimed: false })
         {
             context.Say(parsed, "checking the token with the network ...");
+            var before = DateTimeOffset.UtcNow;
             plan = await joining.CheckAsync(cancel);
+            if (joining.NetworkTime is { UnixMilliseconds: var theirs })
+            {
+                setup.Report(parsed, [Preflight.Clock(
+                    "the network", before, DateTimeOffset.FromUnixTimeMilliseconds(theirs), DateTimeOffset.UtcNow)]);
+            }
         }
         await PrepareAsync(plan, cancel);
         if (plan is not null && !(plan.Known is not null && await IsReadyAsync(cancel)))

@@ -2,8 +2,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Market;
 
-/// <summary>Warns before a market opens on servers that are not fit for one. Only a person at a terminal is asked, so
-/// scripts go on.</summary>
+/// <summary>Asks before a market opens on servers that are not fit for one, since that cannot be undone.</summary>
 static class OpeningQuestion
 {
     /// <summary>With fewer, finality needs every member.</summary>
@@ -11,7 +10,7 @@ static class OpeningQuestion
 
     const string Lasting = "It cannot be closed, and `quil server invite` and `remove` stop working.";
 
-    /// <exception cref="CliException">The user declined.</exception>
+    /// <exception cref="CliException">The user has not agreed.</exception>
     public static async Task AskAsync(
         CliContext context, ParseResult parsed, AdminClient admin, bool isAgreed, CancellationToken cancel)
     {
@@ -19,7 +18,9 @@ static class OpeningQuestion
             || WarningOf(status) is not { } warning)
             return;
         context.Complain($"warning: {warning}");
-        if (!isAgreed && context.IsInteractive && !await context.AgreesAsync("Vote to open it all the same?", cancel))
+        if (!isAgreed && !context.IsInteractive)
+            throw new CliException(ExitCode.Usage, "Declined", "nothing was changed", "add --yes to open it anyway");
+        if (!isAgreed && !await context.AgreesAsync("Vote to open it all the same?", cancel))
             throw new CliException(ExitCode.Failed, "Declined", "nothing was changed");
     }
 

@@ -45,6 +45,11 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             "use http://127.0.0.1, or HTTPS at quil.admin.tls-listen");
     }
 
+    /// <summary>Whether an unknown caller on another machine uses the HTTPS port, which a server opens by default.
+    /// </summary>
+    public static bool IsStranger(HttpContext http) => http.Request.IsHttps && http.Features.Get<AdminCaller>() is null
+        && !ClientContext.IsLoopback(http);
+
     /// <summary>Sets the request's <see cref="AdminCaller"/>.</summary>
     /// <exception cref="AdminException">The caller is unknown, or may not make this request.</exception>
     public async ValueTask CheckCallerAsync(HttpContext http)

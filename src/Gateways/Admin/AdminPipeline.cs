@@ -134,6 +134,8 @@ sealed class AdminPipeline(
             AdminGuard.CheckHost(http);
         if (key is var (id, secret))
             await AdmitKey!(http, id, secret);
+        else if (right == AdminRight.Probe && AdminGuard.IsStranger(http) && http.Request.Headers.Authorization is [_])
+            await Guard.CheckCallerAsync(http);
         else if (!right.IsAnonymous && http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is null)
         {
             await Guard.CheckCallerAsync(http);

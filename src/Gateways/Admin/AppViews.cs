@@ -11,6 +11,7 @@ static class AppViews
         => new(app.Name, app.Version, app.IsDisabled, manifest.Http.IsPublic, apps.UrlOf(app.Name),
             [.. members.Select(member => NodeOf(app, member))])
         {
+            IsRestored = app.IsRestored,
             Pool = app.Pool,
             Domains = app.Domains,
             HasPassword = app.PasswordHash is null ? null : true,

@@ -4,7 +4,8 @@ using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Health probes and metrics. They need no token and must reveal no secrets.</summary>
+/// <summary>Health probes and metrics. They must reveal no secrets. A stranger learns only whether the node is
+/// ready, since the rest names apps and machines.</summary>
 sealed class ProbeEndpoints(AdminContext context)
 {
     public static AdminHandler Live
@@ -20,7 +21,7 @@ sealed class ProbeEndpoints(AdminContext context)
 
     public async Task ReadyAsync(HttpContext http)
     {
-        var health = Health();
+        var health = HealthFor(http);
         http.Response.StatusCode = health.Ready ? 200 : 503;
         await http.Response.WriteAsync(
             health.Ready ? "ok\n" : string.Join('\n', health.Reasons) + "\n", http.RequestAborted);
@@ -28,7 +29,7 @@ sealed class ProbeEndpoints(AdminContext context)
 
     public Task HealthAsync(HttpContext http)
     {
-        var health = Health();
+        var health = HealthFor(http);
         return AdminReply.JsonAsync(http, health, ProbeRoutes.Health.Response, health.Ready ? 200 : 503);
     }
 
@@ -36,9 +37,17 @@ sealed class ProbeEndpoints(AdminContext context)
 
     public static Task MetricsAsync(HttpContext http, MetricsText metrics)
     {
+        if (AdminGuard.IsStranger(http))
+        {
+            throw new AdminException(401, AdminErrors.Denied, "another machine needs a token for the metrics",
+                "send one from `quil admin-token create NAME --scope read-only` as a bearer token");
+        }
         http.Response.ContentType = MetricsText.ContentType;
         return http.Response.WriteAsync(metrics.Write(), Encoding.UTF8, http.RequestAborted);
     }
+
+    HealthView HealthFor(HttpContext http) => Health() is var health && !AdminGuard.IsStranger(http) ? health
+        : health with { Reasons = health.Ready ? [] : ["not ready; a token shows why"], Issues = [] };
 
     HealthView Health()
     {

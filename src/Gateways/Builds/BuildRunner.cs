@@ -41,9 +41,10 @@ sealed class BuildRunner(AdminContext context, IBuildMachine machine, ILoggerFac
 
     public async Task<string?> RunAsync(BuildJob job, BuildOutput output, CancellationToken cancel)
     {
+        AppFile? source = null;
         try
         {
-            var source = await UnpackAsync(job, output, cancel);
+            source = await UnpackAsync(job, output, cancel);
             if (output.IsSkipped)
             {
                 output.Log.Add("nothing that the build reads has changed, so the live version stays; "
@@ -66,6 +67,12 @@ sealed class BuildRunner(AdminContext context, IBuildMachine machine, ILoggerFac
         catch (Exception fault) when (fault is IOException or FilesException)
         {
             return fault.Message;
+        }
+        finally
+        {
+            // Nothing runs from a source, and a large one would take the room of other services for days.
+            if (source is not null)
+                await _apps.Sandbox!.DiscardAsync(source).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

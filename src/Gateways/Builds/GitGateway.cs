@@ -1,4 +1,3 @@
-using System.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
@@ -77,8 +76,7 @@ sealed class GitGateway(AdminContext context, AppPorts ports, IBuildMachine mach
     /// <returns>False if it has asked for credentials, as it must before each push.</returns>
     async Task<bool> AdmitAsync(HttpContext http)
     {
-        var peer = ClientContext.PeerOf(http);
-        if (!peer.IsSecure && !(IPAddress.TryParse(peer.SourceIp, out var address) && IPAddress.IsLoopback(address)))
+        if (!ClientContext.PeerOf(http).IsSecure && !ClientContext.IsLoopback(http))
             throw new AdminException(403, AdminErrors.Denied, "the token would travel unencrypted; use https://");
         // A browser would keep the token, and attach it to the requests of an app's page.
         if (AdminGuard.IsBrowser(http))

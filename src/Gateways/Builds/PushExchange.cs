@@ -91,7 +91,11 @@ sealed class PushExchange(AppPlatform apps, GitSandbox git, SemaphoreSlim turns,
         // The branch of a preview is often rebased.
         var isProduction = BuildQueue.TargetOf(source, build.Branch!, state.Previews) == build.App;
         var head = isProduction && !isForced ? state.Head ?? "" : null;
-        await turns.WaitAsync(_cancel);
+        if (!await turns.WaitAsync(0, _cancel))
+        {
+            await SayAsync("waiting for other pushes to be unpacked\n");
+            await turns.WaitAsync(_cancel);
+        }
         try
         {
             var (tree, commit, _, header)

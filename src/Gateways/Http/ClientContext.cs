@@ -35,6 +35,9 @@ static class ClientContext
     public static RequestContext PeerOf(HttpContext http) => http.Features.Get<RequestContext>()
         ?? new RequestContext(TextOf(http.Connection.RemoteIpAddress), http.Request.IsHttps);
 
+    public static bool IsLoopback(HttpContext http)
+        => IPAddress.TryParse(PeerOf(http).SourceIp, out var address) && IPAddress.IsLoopback(address);
+
     public static string? TextOf(IPAddress? address)
         => (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString();
 }

@@ -44,6 +44,9 @@ sealed class JoiningHost
     /// <summary>The rest of the join needs no token, so it may outlast it.</summary>
     public bool HasClaimed => HasKey && _state?.Token == _token.Hash;
 
+    /// <summary>The network's time in its last answer; null if it has told none.</summary>
+    public Instant? NetworkTime { get; private set; }
+
     bool HasKey => File.Exists(_home.Layout.KeyFile);
 
     /// <summary>Changes nothing, here or in the network.</summary>
@@ -97,7 +100,9 @@ sealed class JoiningHost
         {
             try
             {
-                return await PresentAsync(dialer, key, address, onlyChecks, cancel);
+                var welcome = await PresentAsync(dialer, key, address, onlyChecks, cancel);
+                NetworkTime = welcome.Time;
+                return welcome;
             }
             catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable)
             {

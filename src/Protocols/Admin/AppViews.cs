@@ -10,6 +10,9 @@ namespace QuilActors.Protocols.Admin;
 sealed record AppView(
     string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<AppNodeView> Nodes)
 {
+    /// <summary>True while it is disabled only because its network was restored.</summary>
+    public bool? IsRestored { get; init; }
+
     /// <summary>Only for a process app.</summary>
     public AppFormationView? Formation { get; init; }
 

@@ -48,7 +48,10 @@ sealed record BackupStatusView
     /// <summary>Null unless a backup is being made.</summary>
     public RunningBackupView? Running { get; init; }
 
-    /// <summary>When the next one is due; null while one runs.</summary>
+    /// <summary>True after a restore, until a backup is requested or the schedule is set again.</summary>
+    public bool? IsPaused { get; init; }
+
+    /// <summary>When the next one is due; null while one runs, or while they are paused.</summary>
     public Instant? Next { get; init; }
 
     /// <summary>Failed attempts in a row.</summary>

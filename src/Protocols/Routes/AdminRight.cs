@@ -36,6 +36,10 @@ sealed record AdminRight
     /// to an unauthenticated caller.</summary>
     public static readonly AdminRight Public = new() { IsAnonymous = true, AcceptsAnyHost = true };
 
+    /// <summary>As <see cref="Public"/>, but another machine needs a read-only token for details on the HTTPS port.
+    /// </summary>
+    public static readonly AdminRight Probe = Public with { IsRead = static _ => true };
+
     public bool IsAnonymous { get; private init; }
 
     public bool NeedsNodeOperator { get; init; }

@@ -10,7 +10,7 @@ static class ProbeRoutes
 
     public static readonly AdminRoute Ready = new("GET /readyz", "Check that the node can serve")
     {
-        Right = AdminRight.Public,
+        Right = AdminRight.Probe,
         Produces = ["text/plain"],
         Statuses = [200, 503],
         Remark = "The body is `ok`, or one line per fault.",
@@ -18,8 +18,8 @@ static class ProbeRoutes
 
     public static readonly AdminRoute<HealthView> Health = new(
         "GET /healthz", "Get faults and warnings with their remedies", AdminJson.Default)
-    { Right = AdminRight.Public, Statuses = [200, 503], Remark = "At a holder or host, the body is one line." };
+    { Right = AdminRight.Probe, Statuses = [200, 503], Remark = "At a holder or host, the body is one line." };
 
     public static readonly AdminRoute Metrics = new("GET /metrics", "Get metrics in the Prometheus text format")
-    { Right = AdminRight.Public, Produces = ["text/plain"] };
+    { Right = AdminRight.Probe, Produces = ["text/plain"] };
 }

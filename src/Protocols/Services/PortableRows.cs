@@ -46,10 +46,11 @@ static class PortableRows
         || row.Key.StartsWith(MemberLeases.Prefix, StringComparison.Ordinal)
         || Alarms.KindOf(row.Key) is not null || row.Key.StartsWith(BrokerRows.Hubs, StringComparison.Ordinal);
 
-    /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>
+    /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising, and holds apps and
+    /// builds.</summary>
     /// <param name="epochs">How many account epochs after the saved one the new members have.</param>
     public static Row Restored(Row row, uint epochs)
-        => row.Key != TableTransaction.CounterKey ? RestoredBuilds.Cancel(row) : row with
+        => row.Key != TableTransaction.CounterKey ? AppRows.HoldAfterRestore(RestoredBuilds.Cancel(row)) : row with
         {
             Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
                 $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),

@@ -174,6 +174,15 @@ sealed class ArchiveCache : IDisposable
     /// <summary>Deletes unused archives, the least recently used first. It blocks.</summary>
     public void Evict() => Evict(IdleMin);
 
+    /// <summary>Deletes an archive, unless it is in use. It blocks.</summary>
+    public bool Discard(string key)
+    {
+        Cached? archive;
+        lock (_archives)
+            archive = _archives.GetValueOrDefault(key);
+        return archive is not null && TryDelete(key, archive, TimeSpan.Zero);
+    }
+
     /// <inheritdoc cref="IProcessSandbox.ShrinkArchivesAsync"/>
     public long Shrink(long bytes, IEnumerable<string> kept)
     {

@@ -72,6 +72,12 @@ sealed class ProcessSandbox(SandboxSettings settings, OutboundAccess? outbound =
         => await (await CacheAsync().WaitAsync(cancel))
             .UnpackAsync(archive, source, ArchiveUse.Bound, owners => RunningBroker().SetOwners(owners), cancel);
 
+    public async Task DiscardAsync(AppFile archive)
+    {
+        var cache = await CacheAsync();
+        await SetUpAsync(() => cache.Discard(ArchiveCache.KeyOf(archive.Sha256, ArchiveUse.Plain)));
+    }
+
     public async Task VerifyAsync(AppFile archive, CancellationToken cancel)
         => await (await CacheAsync().WaitAsync(cancel))
             .VerifyAsync(ArchiveCache.KeyOf(archive.Sha256, ArchiveUse.Plain));

@@ -41,7 +41,8 @@ public sealed class RunningServerTests : IDisposable
             Assert.Contains("nothing was changed", (await RunAsync("market open --bond 1", answer: "n")).Text);
             Assert.DoesNotContain("not secure", (await RunAsync("status")).Text);
             await Eventually.ReadAsync(() => RunAsync("market status"), market => market.Exit == 0);
-            Assert.Matches("(?s)^warning: .*open, with a bond", (await RunAsync("market open --bond 1")).Text);
+            Assert.Contains("add --yes", (await RunAsync("market open --bond 1")).Text);
+            Assert.Matches("(?s)^warning: .*open, with a bond", (await RunAsync("market open --bond 1 --yes")).Text);
             await Eventually.ReadAsync(() => RunAsync("status"), status => status.Text.Contains("not secure"));
         }
         finally

@@ -35,7 +35,7 @@ public abstract class OldHomeTests : IDisposable
         await QuilAsync("backup", "restore", stored.PathOf("scheduled"), "--phrase-file", words);
 
         Home.Expected["head"] = 0UL; // A restore begins a new chain.
-        await Home.RunAsync([], _ => CheckVolumeAsync());
+        await Home.RunAsync([], _ => CheckVolumeAsync(), first: () => QuilAsync("backup", "resume"));
     }
 
     static async Task<HttpStatusCode> LogInAsync(NodeLayout node, string token)

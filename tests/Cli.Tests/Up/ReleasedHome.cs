@@ -58,7 +58,8 @@ sealed class ReleasedHome : IDisposable
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
     /// <summary>Starts the nodes, checks all recorded answers, and then runs <paramref name="more"/>.</summary>
-    public async Task RunAsync(string[] settings, Func<DevnetLayout, Task> more)
+    /// <param name="first">Precedes the checks.</param>
+    public async Task RunAsync(string[] settings, Func<DevnetLayout, Task> more, Func<Task>? first = null)
     {
         var layout = RealNodes.FreeLayout(Folder, Directory.GetDirectories(Folder, "n?").Length);
         DevnetSetup.Prepare(layout);
@@ -68,6 +69,7 @@ sealed class ReleasedHome : IDisposable
         {
             devnet.Start();
             await RealNodes.WaitForFrames(sampler, (ulong)Expected["head"]!, RunningNetwork.Patience);
+            await (first?.Invoke() ?? Task.CompletedTask);
             await CheckAsync(layout);
             await more(layout);
         }

@@ -54,6 +54,7 @@ sealed class StoredAccount(Func<ReleasedHome> unpack)
             using var admin = AdminClient.ForSocket(layout.Nodes[0].AdminSocket, Hang.Limit);
             await Eventually.ReadAsync(new StorageClient(admin, default).StatusAsync,
                 status => status.Holders.Count(one => one.State == HolderCondition.Healthy) == 3);
+            await QuilAsync("backup", "resume");
             await home.CheckAsync(layout);
             if (restore is null)
             {

@@ -48,7 +48,12 @@ public sealed class ScheduledBackupTests : IDisposable
         Assert.Equal(("new", null, TextOf(2)), (_sim.Get("0"), _sim.Get("1"), _sim.Get("2")));
         Assert.Contains("jobs", $"{_sim.Serve("sqs", "ListQueues", [])}");
         _sim.Put("later", "written");
-        Backup();
+        var before = Ids;
+        _sim.Run(120);
+        Assert.Equal(before, Ids);
+        Assert.Contains("quil backup resume", Assert.Single(Status.Problems));
+        Schedule(new());
+        Assert.Null(Status.IsPaused);
         _sim.KillMembers();
         _sim.RestoreBackup();
         Assert.Equal("written", _sim.Get("later"));

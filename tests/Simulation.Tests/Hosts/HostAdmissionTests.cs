@@ -58,8 +58,11 @@ public sealed class HostAdmissionTests : HostTest
 
         var connection = machine.Await(() => machine.DialAsync(Via));
 
-        Assert.Equal(new("", "web"), machine.Await(() => HostJoining.JoinAsync(connection, token, true, default)));
-        Assert.Equal(new("h1", "web"), machine.Await(() => HostJoining.JoinAsync(connection, token, false, default)));
+        var offer = machine.Await(() => HostJoining.JoinAsync(connection, token, true, default));
+        Assert.Equal(("", "web"), (offer.Name, offer.Pool));
+        Assert.InRange(offer.Time!.Value.Ticks - NodeClock.StartUtcTicks - World.Now.Ticks,
+            -TimeSpan.TicksPerMinute, TimeSpan.TicksPerMinute);
+        Assert.Equal("h1", machine.Await(() => HostJoining.JoinAsync(connection, token, false, default)).Name);
         Run(1);
         Assert.All(Members, member => machine.Await(() => machine.ConnectAsync(member)));
     }

@@ -38,8 +38,15 @@ sealed class AppFindings(AppScope scope, LocalApps apps, OwnReport own, MemberQu
         where Clock.Agreed(scope.System) is { } now && history.IsShortAt(now)
         select new HealthIssue(HealthModel.Apps, false, history.Message, history.Remedy) { Subject = history.App };
 
+    IEnumerable<HealthIssue> Held => !scope.Ports.Directory.All().Any(static app => app.IsRestored) ? [] :
+    [
+        new(HealthModel.Apps, false, "apps are disabled since the restore",
+            "once the original network has stopped, run `quil backup resume`") { Subject = "restore" },
+    ];
+
     public IReadOnlyList<HealthIssue> Issues() =>
     [
+        .. Held,
         .. DisksOfOthers,
         .. apps.Failures.Select(static one => AppWarning(one.Problem, one.App)),
         .. own.Warnings.Select(static warning => AppWarning(warning, subject: null)),

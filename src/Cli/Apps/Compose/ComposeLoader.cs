@@ -2,7 +2,7 @@ namespace QuilActors.Cli.Apps;
 
 /// <summary>Turns the files of a project into one tree, in the order of Docker Compose: it interpolates each file,
 /// resolves its <c>extends</c> and <c>include</c>, and merges it over the earlier ones.</summary>
-sealed class ComposeLoader(ComposeFolder folder, Diagnostics report, StoredValues stored)
+sealed class ComposeLoader(ComposeFolder folder, Diagnostics report, StoredValues stored, ReferenceMarks? marks = null)
 {
     public const string ProjectNameVariable = "COMPOSE_PROJECT_NAME";
 
@@ -16,13 +16,18 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report, StoredValue
     /// <summary>Whether volumes need no declaration, as in the templates of other platforms.</summary>
     public bool AcceptsTemplates { get; init; }
 
-    public Interpolator Interpolator { get; } = new(report) { ForStep = stored.ForStep };
+    public Interpolator Interpolator { get; } = new(report) { ForStep = stored.ForStep, Marks = marks };
 
     public StoredValues Stored => stored;
 
     /// <summary>The value that a variable has in a line of the loaded project; null if it is not set.</summary>
     public string? ValueOf(string name, SourceLine at)
-        => _variables.GetValueOrDefault(at.Folder, _variables[folder.Root])(name);
+    {
+        if (_variables.GetValueOrDefault(at.Folder, _variables[folder.Root])(name) is { } value)
+            return marks is null ? value : ReferenceMarks.Around(name, value);
+        marks?.Fix(name);
+        return null;
+    }
 
     /// <summary>Adds the variables of a file to <paramref name="values"/>.</summary>
     public void ReadEnvFile(

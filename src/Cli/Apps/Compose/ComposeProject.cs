@@ -19,10 +19,13 @@ sealed record ComposeProject(
     /// <inheritdoc cref="AppStack.Ignored"/>
     public string? Ignored { get; init; }
 
+    public StackReferences? References { get; init; }
+
     public AppStack Draft() => new([.. Services.Select(static service => service.Draft())])
     {
         Web = Web,
         Choices = Choices,
         Ignored = Ignored,
+        References = References,
     };
 }

@@ -32,10 +32,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
     public ComposeProject Read(string home)
     {
         var folder = FolderAt(home);
-        var loader = new ComposeLoader(folder, _report, Stored) { AcceptsTemplates = Seed is not null };
-        var given = WithGenerated(loader.WithEnvFiles(Stored.Over(FromShell), Absolute(flags.EnvFiles, "."), home));
-        var files = FindFiles(folder, given);
-        var (tree, variables) = loader.Load(files, NotingUnset(given));
+        var (loader, files, tree, variables) = Load(folder, home, marks: null);
         var root = new Field(tree, "", tree.At, _report);
         var active = ActiveServices(root["services"], variables);
         var reader = new ServiceReader(root, folder, loader)
@@ -65,7 +62,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         if (_fromShell.Count > 0 && Seed is null)
             _report.Note(tree.At with { Line = 0 }, $"takes {string.Join(", ", _fromShell)} from your shell");
         _report.ThrowIfRefused();
-        return project;
+        var again = new ComposeReader(deploy, flags with { Contents = folder.Contents }, shell);
+        return project with { References = again.FindReferences(home, services, active) };
     }
 
     /// <summary>The project's name, even if its services would be refused.</summary>
@@ -99,6 +97,33 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         foreach (var section in (string[])["volumes", "secrets", "configs"])
             root[section].Ignore("no service uses it", root[section].UnreadKeys());
         root.Done();
+    }
+
+    (ComposeLoader Loader, List<string> Files, YamlMap Tree, Variables Variables) Load(
+        ComposeFolder folder, string home, ReferenceMarks? marks)
+    {
+        var loader = new ComposeLoader(folder, _report, Stored, marks) { AcceptsTemplates = Seed is not null };
+        var given = WithGenerated(loader.WithEnvFiles(Stored.Over(FromShell), Absolute(flags.EnvFiles, "."), home));
+        var files = FindFiles(folder, given);
+        var (tree, variables) = loader.Load(files, NotingUnset(given));
+        return (loader, files, tree, variables);
+    }
+
+    /// <summary>Marks make ports and the like invalid, so the refusals of this reading mean nothing.</summary>
+    StackReferences? FindReferences(string home, List<PlannedService> services, List<string> active)
+    {
+        var (folder, marks) = (FolderAt(home), new ReferenceMarks());
+        try
+        {
+            var (loader, _, tree, _) = Load(folder, home, marks);
+            var reader = new ServiceReader(new(tree, "", tree.At, _report), folder, loader);
+            return marks.Find(tree, services.ConvertAll(one => (one.Settings, reader.ReadTexts(one.Name, "", active))));
+        }
+        catch (CliException)
+        {
+            // A reference chooses a file or a service to extend. Its stack needs a build for every change.
+            return null;
+        }
     }
 
     /// <summary>Other programs, such as nginx, have files named app.conf too.</summary>

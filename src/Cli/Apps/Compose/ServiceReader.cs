@@ -25,14 +25,10 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             .Where(link => link.Service == name).Select(static link => link.Alias);
         var (limits, memory) = (service["deploy"]["resources"]["limits"], service["mem_limit"].Bytes());
         var (processors, threads) = (service["cpus"].Limit<double>(), service["pids_limit"].Limit<int>());
-        var settings = new StackService(name, reference)
+        var settings = ReadTexts(name, reference, active) with
         {
-            Entrypoint = ReadCommand(service["entrypoint"]),
-            Command = ReadCommand(service["command"]) is [_, ..] command ? command : null,
-            Environment = ReadEnvironment(service),
             User = service["user"].Text()?.TrimEnd(':') is [_, ..] user ? user : null,
             WorkingDirectory = service["working_dir"].NonEmpty(),
-            Files = _mounts.ReadFiles(service),
             SharedMemoryBytes = service["shm_size"].Bytes(),
             IsReadOnly = service["read_only"].Bool() == true,
             HostName = service["hostname"].NonEmpty(),
@@ -47,7 +43,7 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
             Threads = limits["pids"].Limit<int>() ?? threads,
         };
         image = image with { Platform = service["platform"].NonEmpty() };
-        var planned = new PlannedService(LifecycleReader.Apply(settings, root["services"], active), image)
+        var planned = new PlannedService(settings, image)
         {
             BuildTag = image is ImageSource.Build ? service["image"].NonEmpty() : null,
             AlwaysPulls = service["pull_policy"].Text() == "always",
@@ -58,6 +54,19 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
         if (EarlyAnswers.WarningOf(planned.Settings) is { } warning)
             service.Warn(warning);
         return RedisRule.Apply(planned, service);
+    }
+
+    /// <summary>Reads what <see cref="StackReferences.TextsOf"/> needs, and looks at no image or mount.</summary>
+    public StackService ReadTexts(string name, string reference, IReadOnlyCollection<string> active)
+    {
+        var service = root["services"][name];
+        return LifecycleReader.Apply(new(name, reference)
+        {
+            Entrypoint = ReadCommand(service["entrypoint"]),
+            Command = ReadCommand(service["command"]) is [_, ..] command ? command : null,
+            Environment = ReadEnvironment(service),
+            Files = _mounts.ReadFiles(service),
+        }, root["services"], active);
     }
 
     static IReadOnlyList<string>? ReadCommand(Field command)

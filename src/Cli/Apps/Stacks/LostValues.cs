@@ -42,7 +42,7 @@ sealed class LostValues(DeployPlan plan, Func<string, string, DeployPlan?> load)
         string Describe(DeployPlan one)
         {
             var (draft, stack) = (one.Project.Draft, one.Project.Draft.Process.Stack!);
-            stack = stack with { Choices = null, Services = [.. stack.Services.Select(Delivered)] };
+            stack = stack with { Choices = null, References = null, Services = [.. stack.Services.Select(Delivered)] };
             var arguments = one.Compose!.Services.Select(static service => service.Image).OfType<ImageSource.Build>()
                 .SelectMany(static build => build.Args);
             return string.Concat(arguments) + JsonSerializer.Serialize(

@@ -22,6 +22,9 @@ sealed partial class Interpolator(Diagnostics report)
     /// <summary>Wraps the expansion of each value that goes into the steps of a build.</summary>
     public Func<SourceLine, Func<YamlValue>, YamlValue> ForStep { get; init; } = static (_, expand) => expand();
 
+    /// <summary>If set, what a reference inserts is marked.</summary>
+    public ReferenceMarks? Marks { get; init; }
+
     /// <summary>Expands all values. Keys stay as they are.</summary>
     /// <param name="parent">The key of this value.</param>
     public YamlValue Expand(YamlValue value, Variables variables, string? parent = null) => value switch
@@ -47,11 +50,14 @@ sealed partial class Interpolator(Diagnostics report)
             if (match.Value == "$$")
                 result.Append('$');
             else if (name != "" && operation == "")
-                result.Append(Insert(name, variables(name), at));
+                result.Append(Mark(name, Insert(name, variables(name), at)));
             else if (name != "" && ClosingBrace(text, done) is >= 0 and var end)
             {
                 string Operand() => Expand(text[done..end], at, variables, depth + 1);
-                result.Append(Apply(name, variables(name), operation, Operand, at));
+                var applied = Apply(name, variables(name), operation, Operand, at);
+                if (operation[^1] == '+')
+                    Marks?.Fix(name);
+                result.Append(operation[^1] == '+' ? applied : Mark(name, applied));
                 done = end + 1;
             }
             else
@@ -80,6 +86,8 @@ sealed partial class Interpolator(Diagnostics report)
         }
         return last;
     }
+
+    string Mark(string name, string text) => Marks is null ? text : ReferenceMarks.Around(name, text);
 
     string Apply(string name, string? value, string operation, Func<string> operand, SourceLine at)
     {

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Services.Backups;
 
-/// <summary>What the operator has set. A restored network continues with it.</summary>
+/// <summary>What the operator has set. A restored network keeps it, but pauses it.</summary>
 /// <param name="Keep">How many of the newest backups are kept.</param>
 /// <param name="KeepDaily">For so many days that have backups, the last of each is kept too.</param>
 sealed record BackupSchedule(BackupTarget Target, long EverySeconds, int Keep, int KeepDaily, int KeepWeekly)
@@ -56,7 +56,7 @@ sealed record BackupState
 {
     public const string Key = "backup-state";
 
-    /// <summary>When the last backup was completed, or else when the target was set.</summary>
+    /// <summary>When the last backup was completed, or else when the target was set; 0 after a restore.</summary>
     public long Since { get; init; }
 
     /// <summary>The only member that writes to a folder; null for a bucket.</summary>
@@ -117,6 +117,9 @@ sealed record BackupPlan(BackupSchedule Schedule, BackupState State)
     const int FirstAttempts = 2;
     const long FirstRetryMs = 30_000, HandoverMs = 10_000, HourMs = TimeSpan.MillisecondsPerHour;
 
+    /// <summary>Restored members write nothing until they are asked to, since the target may be in use.</summary>
+    public bool IsPaused => State is { Since: 0, Requested: 0 };
+
     /// <summary>Whether the next run may download unchanged data. Hourly retries must not add up to a large bill.
     /// </summary>
     public bool MayDownload => State.Requested > State.Served || State.Failures < FirstAttempts;
@@ -139,7 +142,7 @@ sealed record BackupPlan(BackupSchedule Schedule, BackupState State)
 
     /// <summary>A member that has failed lets the others try first.</summary>
     public bool IsDue(long now, uint keyEpoch, string member)
-        => !IsRunning(now) && (State.FolderOwner?.Key ?? member) == member
+        => !IsPaused && !IsRunning(now) && (State.FolderOwner?.Key ?? member) == member
             && now >= NextAt(now, keyEpoch, State.Member?.Key == member ? HandoverMs : 0);
 
     public long NextAt(long now, uint keyEpoch, long retryDelayMs = 0)

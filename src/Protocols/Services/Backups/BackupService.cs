@@ -46,7 +46,7 @@ sealed class BackupService(TableTransaction tx, Input input)
             && owner?.Key == _state.FolderOwner?.Key;
         tx.Put(BackupSchedule.Key, schedule);
         var state = !isSameTarget ? Cleared with { Since = tx.Now, FolderOwner = owner }
-            : _state.Failures > 0 ? Request() : _state;
+            : _state.Failures > 0 || Plan.IsPaused ? Request() : _state;
         // After a time without this target, its earlier retention is unknown.
         var isLowered = isSameTarget ? schedule.KeepsLessThan(before!) : state.Owned is [_, ..];
         return state with { IsRetentionLowered = state.IsRetentionLowered || isLowered };

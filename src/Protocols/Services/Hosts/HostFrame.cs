@@ -14,6 +14,9 @@ enum HostFrameKind : byte
     /// <summary>A part of an object or archive.</summary>
     Data = 3,
 
+    /// <summary>Follows the reply to a join.</summary>
+    Time = 4,
+
     // From a host, on its stream of calls.
     Hello = 16,
     Call = 17,

@@ -21,7 +21,9 @@ static class BackupStatus
                 last.Bytes, last.WrittenBytes, last.Losses, last.DamagedPacks),
             Running = !plan.IsRunning(now) ? null
                 : new(state.Member!.Name, Instant.FromUnixMilliseconds(state.Started), state.WrittenBytes),
-            Next = plan.IsRunning(now) ? null : Instant.FromUnixMilliseconds(plan.NextAt(now, keyEpoch)),
+            IsPaused = plan.IsPaused ? true : null,
+            Next = plan.IsPaused || plan.IsRunning(now) ? null
+                : Instant.FromUnixMilliseconds(plan.NextAt(now, keyEpoch)),
             Failures = state.Failures,
             Problems = [.. Problems(plan, time)],
         };
@@ -31,6 +33,8 @@ static class BackupStatus
     public static IEnumerable<string> Problems(BackupPlan plan, Instant time)
     {
         var (state, now) = (plan.State, time.UnixMilliseconds);
+        if (plan.IsPaused)
+            yield return "backups are paused since the restore; `quil backup resume` continues them";
         if (state.Error is { } error)
             yield return $"{(state.Failures > 0 ? "the last backup" : "deleting old backups")} failed: {error}";
         if (plan.IsMissed(now))

@@ -32,6 +32,43 @@ public sealed class StoredVariableTests : ComposeTest
         Assert.Contains("KEY", plan.Compose.Choices.Referenced!);
     }
 
+    [Theory]
+    [InlineData("old")]
+    [InlineData(null)]
+    public void A_later_value_gives_the_services_that_a_new_build_would(string? built)
+    {
+        Write("shop/.env|URL=db://u:${KEY}@db", "shop/db.env|BOTH=${KEY}${KEY}\nOTHER=old");
+        var yaml = App("command: run '--key=${KEY}' old", "env_file: db.env", "configs: [conf]", "ports: ['${PORT:-80}']",
+            "environment: { A: '${URL}', B: '${NONE:-${KEY:-default}}', C: '$$KEY ${PORT:-80}' }",
+            "healthcheck: { test: 'check ${KEY}' }") + "configs: { conf: { content: 'é ${KEY}' } }";
+        if (built is not null)
+            _withheld["KEY"] = built;
+        var before = Plan(yaml, OnMember).Compose!.Draft();
+        _withheld["KEY"] = "a new $one";
+
+        var filled = StackReferences.Fill(before, _withheld).Services[0];
+
+        Assert.Equal("db://u:a new $one@db", filled.Environment["A"]);
+        Assert.Equal(StackReferences.TextsOf(Plan(yaml, OnMember).Compose!.Services[0].Settings),
+            StackReferences.TextsOf(filled));
+        Assert.True(before.References!.Fits(before));
+        Assert.DoesNotContain("PORT", before.References.Complete);
+        Assert.Contains("KEY", before.References.Complete);
+        _withheld["URL"] = "whole";
+        Assert.Equal("whole", StackReferences.Fill(before, _withheld).Services[0].Environment["A"]);
+    }
+
+    [Theory]
+    [InlineData("user: ${KEY}")]
+    [InlineData("entrypoint: ['${KEY:+--on}']")]
+    [InlineData("entrypoint: ${WORDS} ${KEY}")]
+    public void A_reference_with_another_effect_still_needs_a_build(string line)
+    {
+        (_withheld["KEY"], _withheld["WORDS"]) = ("a", "two words");
+
+        Assert.Empty(Plan(App("command: run ${KEY}", line), OnMember).Compose!.References!.Complete);
+    }
+
     [Fact]
     public void The_variables_take_the_place_of_an_env_file_that_is_not_committed()
     {

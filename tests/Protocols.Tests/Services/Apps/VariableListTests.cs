@@ -25,6 +25,27 @@ public sealed class VariableListTests : BuildTest
     }
 
     [Fact]
+    public void A_changed_secret_reaches_a_reference_without_a_build()
+    {
+        var image = new ImageConfig([], ["run"], new Dictionary<string, string>(), "/", null, "linux-x64");
+        var service = new StackService("app", "shop") { Command = ["run", "--key=built;"], Image = image };
+        var stack = new AppStack([service])
+        {
+            Choices = new() { Referenced = ["KEY"] },
+            References = new([new("app", "command/1", "KEY", Start: 6, Length: 5, Inner: 0)], ["KEY"]),
+        };
+        World.Apply(AppCalls.Deploy(Shop with { Main = null, Code = [], Process = new() { Stack = stack } }));
+
+        Assert.Empty(Set("KEY", "changed").Notes);
+        Assert.Equal("--key=built;", Key());
+        World.Settle();
+
+        Assert.Equal(("--key=changed;", false), (Key(), View.NeedsBuild));
+
+        string Key() => Live().Manifest.Process!.Stack!.Services[0].Command![1];
+    }
+
+    [Fact]
     public void Build_steps_get_only_the_variables_that_ask_for_it_and_the_commit()
     {
         Set("PUBLIC_URL", "for-steps", forBuilds: true);

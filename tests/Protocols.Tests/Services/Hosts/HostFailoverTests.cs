@@ -154,6 +154,9 @@ public sealed class HostFailoverTests
         _world.Ask(PoolCalls.Invite(new(hash, Web, Count: 1, Seconds: 600, "ada"))).Open();
 
         _world.Restore();
+        Assert.True(AppRows.Require(_world.Table, "shop") is { IsDisabled: true, IsRestored: true });
+        _world.Ask(AppCalls.SetDisabled("shop", false)).Open();
+        Assert.Null(AppRows.Require(_world.Table, "shop").IsRestored);
         _world.Skip(1);
 
         Assert.Empty(HostRows.All(_world.Table));

@@ -165,7 +165,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         }
         // Unlike the app's secrets, the settings of its services belong to the version, and match its data.
         var app = AppRows.Require(tx, origin);
-        source = AppRows.WholeManifest(tx, app);
+        source = VariableList.Of(tx, origin).FillReferences(AppRows.WholeManifest(tx, app), AppSecrets.Of(tx, app));
         var manifest = source with
         {
             Name = name,

@@ -23,6 +23,9 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
     /// other shipped files that this version lacks. Null removes none.</summary>
     public string? Ignored { get; init; }
 
+    /// <summary>Null if it has none, or was deployed below level 9.</summary>
+    public StackReferences? References { get; init; }
+
     public StackService? Find(string name) => Services.FirstOrDefault(service => service.Name == name);
 
     /// <summary>The paths in the app's volume that its services mount.</summary>
@@ -30,7 +33,8 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
         => Services.SelectMany(ServiceRules.MountsOf).Select(mount => mount.Source).OfType<string>().Distinct();
 
     /// <summary>What remains in the manifest's row. The whole stack is stored like the app's secrets.</summary>
-    public AppStack WithoutSecrets() => this with { Services = [.. Services.Select(one => one.WithoutSecrets())] };
+    public AppStack WithoutSecrets()
+        => this with { Services = [.. Services.Select(one => one.WithoutSecrets())], References = null };
 }
 
 /// <param name="Service">A service's name, or <c>web</c> for the app's own web process.</param>

@@ -25,6 +25,9 @@ sealed class DeployedApp
 
     public bool IsDisabled { get; init; }
 
+    /// <inheritdoc cref="AppRow.IsRestored"/>
+    public bool IsRestored { get; init; }
+
     /// <inheritdoc cref="AppRow.Pool"/>
     public string? Pool { get; init; }
 

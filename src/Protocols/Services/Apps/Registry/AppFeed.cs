@@ -67,6 +67,12 @@ static class AppFeed
         var name = AppNames.User(app.Name);
         var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
         var manifest = JsonNode.Parse(tx.Rows[AppRows.WholeManifestKey(tx, version.ManifestId)])!;
+        secrets ??= AppSecrets.Of(tx, app);
+        if (manifest[nameof(AppManifest.Process)]?[nameof(AppProcess.Stack)]?[nameof(AppStack.References)] is not null)
+        {
+            manifest = RegistryJson.ToNode(
+                VariableList.Of(tx, app.Name).FillReferences(RegistryJson.From<AppManifest>(manifest), secrets));
+        }
         var principal = Principals.OfApp(user, version.Policy);
         if (version.Role is { } role)
             principal = ExecutionRoles.Limit(tx, principal, role);
@@ -76,7 +82,7 @@ static class AppFeed
             ["Manifest"] = manifest,
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
                 : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
-            ["Secrets"] = (secrets ?? AppSecrets.Of(tx, app)).ToJson(),
+            ["Secrets"] = secrets.ToJson(),
             ["Commit"] = version.Commit,
             ["Branch"] = version.Origin?.Branch,
             ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
@@ -93,6 +99,7 @@ static class AppFeed
             Version = app.Version,
             Revision = app.Revision,
             IsDisabled = app.IsDisabled,
+            IsRestored = app.IsRestored == true,
             Pool = app.Pool,
             Domains = app.Domains ?? [],
             PasswordHash = app.PasswordHash,

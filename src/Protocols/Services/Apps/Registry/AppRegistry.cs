@@ -119,6 +119,9 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             tx.RequireLevel(ChainLevel.Integrity, AppProcess.ImageOfWorkers);
         if (ProcessRules.NewSettingOf(manifest) is { } setting)
             tx.RequireLevel(ChainLevel.Defaults, setting);
+        // An earlier leader would return to the values of the build.
+        if (tx.Level < ChainLevel.Defaults && manifest.Process is { Stack: { References: not null } stack } process)
+            manifest = manifest with { Process = process with { Stack = stack with { References = null } } };
         if (!manifest.HasFirstRuntime)
             tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
@@ -270,7 +273,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     JsonObject SetDisabled(AppRow app, bool isDisabled)
     {
-        AppFeed.Save(tx, app with { IsDisabled = isDisabled });
+        AppFeed.Save(tx, app with { IsDisabled = isDisabled, IsRestored = isDisabled ? app.IsRestored : null });
         var rollouts = new ProcessRollouts(tx, app.Serial);
         if (isDisabled)
             rollouts.Fail("Cancelled: the app was disabled");

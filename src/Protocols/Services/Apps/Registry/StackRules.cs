@@ -109,6 +109,8 @@ static class StackRules
         Require(stack.Ignored is not { Length: > IgnoredCharsMax },
             "the size of .quilignore", $"{stack.Ignored?.Length}", $"at most {IgnoredCharsMax} characters");
         CheckDependencies(stack);
+        if (stack.References?.Fits(stack) == false)
+            throw Input.Wrong("the references of the stack", $"at most {StackReferences.SpansMax} parts of its texts");
         if (stack.Web is not { } web)
             return;
         Require(!process.HasOwnCode, "the web service", web.Service, "absent, because the app has its own processes");

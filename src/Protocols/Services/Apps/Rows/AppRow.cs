@@ -20,6 +20,9 @@ sealed record AppRow(
     /// <summary>True for a branch whose deploys may reach nothing beyond its own data.</summary>
     public bool? IsClosed { get; init; }
 
+    /// <summary>True while it is disabled only because its network was restored.</summary>
+    public bool? IsRestored { get; init; }
+
     /// <summary>The pool whose hosts run it; null for the members.</summary>
     public string? Pool { get; init; }
 }

@@ -43,6 +43,9 @@ interface IProcessSandbox
     /// <returns>The size of the unused ones that are left.</returns>
     Task<long> ShrinkArchivesAsync(long bytes, IReadOnlyList<string> kept) => Task.FromResult(0L);
 
+    /// <summary>Deletes what <see cref="UnpackAsync"/> has cached, unless a process uses it.</summary>
+    Task DiscardAsync(AppFile archive) => Task.CompletedTask;
+
     /// <summary>Discards what <see cref="UnpackAsync"/> has cached, if the disk has damaged it. Call this first if
     /// the files are to become part of something that is stored.</summary>
     Task VerifyAsync(AppFile archive, CancellationToken cancel) => Task.CompletedTask;

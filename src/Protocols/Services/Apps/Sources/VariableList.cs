@@ -72,11 +72,23 @@ sealed record VariableList
         return changed;
     }
 
+    /// <summary>Gives the references of a stack those of these secrets that are listed.</summary>
+    public AppManifest FillReferences(AppManifest manifest, IReadOnlyDictionary<string, string> secrets)
+    {
+        if (manifest.Process is not { Stack: { References: not null } stack } process)
+            return manifest;
+        var listed = secrets.Where(one => Entries.GetValueOrDefault(one.Key)?.Value is not null
+            || Staged.GetValueOrDefault(one.Key)?.Value == one.Value).ToDictionary();
+        return manifest with { Process = process with { Stack = StackReferences.Fill(stack, listed) } };
+    }
+
     /// <summary>Values leave the members only within their app, so a deploy from another computer lacks them.</summary>
     public IEnumerable<string> NotesOnLocalDeploy(AppManifest next)
     {
         var read = next.Process is { IsCompose: true, Stack.Choices.Referenced: { } referenced } ? referenced : [];
-        var missed = Present().Where(one => read.Contains(one.Key) || (one.Value.IsForBuilds && read is []));
+        var filled = next.Process?.Stack?.References?.Complete ?? [];
+        var missed = Present().Where(one
+            => (read.Contains(one.Key) && !filled.Contains(one.Key)) || (one.Value.IsForBuilds && read is []));
         if (string.Join(", ", missed.Select(static one => one.Key).Order(StringComparer.Ordinal)) is [_, ..] names)
         {
             yield return $"the app's environment has the stored {names}, but the build and the references on your "

@@ -97,6 +97,8 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
     {
         if (_app is null || entry.Changed < (Version.VariablesRead ?? Version.ManifestId))
             return false;
+        if (entry.Value is not null && Compose?.References?.Complete.Contains(variable) == true)
+            return false;
         // Without a record of its references, a stack may have one to any variable.
         var isReferenced = Compose is { } stack && (stack.Choices?.Referenced is not { } names
             || names.Contains(variable)
