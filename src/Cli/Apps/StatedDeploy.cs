@@ -34,8 +34,9 @@ sealed class StatedDeploy(CliContext context, AdminClient admin)
         AppCheckView? live = null;
         try
         {
-            live = await admin.CallAsync(
-                route, draft with { Process = draft.Process with { Stack = plain.Draft.Process.Stack } }, cancel);
+            var own = plain.Draft.Process;
+            var asked = draft.Process with { Stack = own.Stack, Volumes = own.Volumes };
+            live = await admin.CallAsync(route, draft with { Process = asked }, cancel);
         }
         catch (CliException e) when (e.ExitCode is not (ExitCode.Unavailable or ExitCode.Timeout))
         {
@@ -44,7 +45,8 @@ sealed class StatedDeploy(CliContext context, AdminClient admin)
         stated = stated.Knowing(AppFacts.Of(plain).With(
             names.Where(static one => one.ForApp).Select(static one => one.Name),
             live?.AddOns?.Select(static one => one.Name) ?? [],
-            live?.HasDatabase == true && !draft.Process.HasDatabase));
+            live?.HasDatabase == true && !draft.Process.HasDatabase) with
+        { MayKeepApp = live is null || live.MayKeepApp == true });
         return plan with { Project = stated.Project, Stated = stated };
     }
 

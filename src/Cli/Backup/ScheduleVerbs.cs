@@ -81,7 +81,8 @@ static class ScheduleVerbs
         => Verb.Ask(context, "resume", "Start the apps and the backups of a restored network",
             async (parsed, admin, printer, cancel) =>
         {
-            foreach (var app in (await StatusVerbs.ListAsync(admin, cancel)).Where(static one => one.IsRestored == true))
+            var apps = await StatusVerbs.ListAsync(admin, cancel);
+            foreach (var app in apps.Where(static one => one.IsRestored == true))
             {
                 await admin.CallAsync(AppRoutes.Enable.With(AppRoutes.App, app.Name), cancel);
                 context.Say(parsed, $"{app.Name} is enabled");

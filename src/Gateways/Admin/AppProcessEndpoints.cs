@@ -83,6 +83,10 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             TakesOutbound = true,
             HasLiveImage = apps.Client.Directory.Find(manifest.Name)
                 is { Plan.Live: not null, Manifest.Process.Image: not null },
+            MayKeepApp = await context.Services!.LevelAsync(http.RequestAborted) >= ChainLevel.Defaults
+                && (apps.Client.Directory.Find(manifest.Name) is not { Plan: { } plan, Manifest.Process: { } live }
+                    || live.Volumes?.Contains(ProcessSpec.AppPath) == true
+                    || (live is { Volumes: null, HasDatabase: false } && plan.Instances.Count(one => one.IsMain) < 2)),
             Pool = pool.Pool ?? PoolNames.Members,
             Platform = support?.Platform ?? pool.Platform,
             Warnings = AppProcessViews.Warnings(apps, manifest, written: []),

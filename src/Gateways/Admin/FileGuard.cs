@@ -90,12 +90,12 @@ sealed class FileGuard(AdminContext context, HttpContext http)
     void Require(DeployedApp app, List<WrittenFolder> lost)
     {
         // A preview is itself deleted after some days.
-        if (lost is not [var first, ..] || http.Flag(AppRoutes.DiscardFiles) || Build is { IsPreview: true })
+        if (lost is [] || http.Flag(AppRoutes.DiscardFiles) || Build is { IsPreview: true })
             return;
         var (loss, advice) = (new FileLoss(app), FlagAdvice.Of(Build));
         throw new AdminException(409, AdminErrors.Conflict,
             $"nothing was changed, because that would discard {loss.Describe(lost)}",
-            $"to keep them, {loss.RemedyFor(first, advice)}; to discard them, repeat this with "
+            $"to keep them, {loss.RemedyFor(lost, advice)}; to discard them, repeat this with "
                 + $"{advice.Flag(BuildFlags.DiscardFiles)}, or list them as `scratch` in app.conf");
     }
 }

@@ -72,6 +72,9 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>True if the app's live version runs in an image.</summary>
     public bool? HasLiveImage { get; init; }
 
+    /// <summary>True if a volume at /app fits the network's level, and the app as it runs now.</summary>
+    public bool? MayKeepApp { get; init; }
+
     /// <summary>The pool in which it would run, or `members`. Releases without hosts omit it.</summary>
     public string? Pool { get; init; }
 

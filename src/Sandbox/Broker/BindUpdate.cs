@@ -27,22 +27,29 @@ sealed class BindUpdate(
     int _notes;
     bool _hasSkipped;
 
+    /// <summary>Whether the app's version of a file wins if both have changed it.</summary>
+    public bool SparesChanges { get; init; }
+
+    /// <summary>The paths in the volume that get nothing.</summary>
+    public string[] Omitted { get; init; } = [];
+
     bool HasArchive => _wanted.Count + _folders.Count > 0;
 
     PathPatterns Ignored => field ??= new(version.Ignored!.Split('\n'));
 
-    /// <param name="archive">Null if the version has no files for it.</param>
-    /// <param name="folder">Where the archive is unpacked.</param>
-    public void Run(AppFile? archive, string? folder)
+    /// <param name="archive">Names the version's files; null if it has none for this folder.</param>
+    /// <param name="content">Where they are unpacked.</param>
+    /// <param name="verify">Is called before they are read.</param>
+    public void Run(string? archive, string? content, Action verify)
     {
-        var (hash, exists) = (archive?.Sha256 ?? NoArchive, _files.Exists(source));
+        var (hash, exists) = (archive ?? NoArchive, _files.Exists(source));
         var known = _shipped.Keys.Where(path => path[^1] != '/' && FileTree.Contains(source, path)).ToList();
         if ((exists && _shipped.GetValueOrDefault($"{source}/")?.Hash == hash) || (archive is null && known is []))
             return;
-        if (folder is not null)
+        if (content is not null)
         {
-            TreeCheck.RequireIntact(folder);
-            List(new($"{folder}/{ServiceMount.Content}"), source);
+            verify();
+            List(new(content), source);
         }
         foreach (var path in known)
         {
@@ -94,6 +101,8 @@ sealed class BindUpdate(
 
     void List(FileInfo entry, string path)
     {
+        if (Omitted.Contains(path))
+            return;
         if (BindFiles.Describe(entry) is { } file)
         {
             _wanted[path] = (entry, file);
@@ -131,7 +140,7 @@ sealed class BindUpdate(
         if (next.Hash == None && !Removes(path, last))
             return false;
         var found = _files.ContentOf(path);
-        if (last.Hash == None && found != None && found != next.Hash)
+        if (found != None && found != next.Hash && (last.Hash == None || (SparesChanges && HasChanged())))
         {
             Skip(path);
             return false;
@@ -139,6 +148,9 @@ sealed class BindUpdate(
         var change = new BindChange(version.DeployedAt, last.Hash, next.Hash, found, Choose(path, last, next, found));
         _shipped[path] = last with { Source = last.Source ?? source, Pending = change };
         return true;
+
+        // SQLite may have all its changes in a log.
+        bool HasChanged() => found != last.Hash || _files.Exists($"{path}-wal");
     }
 
     void Keep(string path, ShippedFile last, ShippedFile next)
@@ -269,7 +281,8 @@ sealed class BindUpdate(
     void Skip(string path)
     {
         _hasSkipped = true;
-        Note($"the volume keeps its own {path}; for the project's file, delete that and restart the service");
+        Note($"{VolumeRules.OwnFile}{path}; for the project's file, delete that and restart the "
+            + (SparesChanges ? "app" : "service"));
     }
 
     void Note(string text)

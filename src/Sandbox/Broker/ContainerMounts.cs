@@ -34,7 +34,8 @@ sealed class ContainerMounts(LaunchPlan launch, ContainerPlan plan) : IDisposabl
             new VolumeFiller(Volume, plan).Update(mount, note);
         foreach (var mount in plan.Mounts.Where(one => one.Kind == MountKind.Volume))
         {
-            using var image = Tree.Find(mount.Path);
+            var isApp = launch.App is not null && mount.Path == ProcessSpec.AppPath;
+            using var image = isApp ? null : Tree.Find(mount.Path);
             new VolumeFiller(Volume, plan).Seed(mount, image, launch.Taken.GetValueOrDefault(mount.Path),
                 () => launch.RequireIntact(Path.GetRelativePath(_root.Location, image!.Location)));
         }

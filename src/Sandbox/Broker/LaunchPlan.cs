@@ -50,6 +50,12 @@ sealed record LaunchPlan
     /// <summary>The folders of the volume, by the targets of their bind mounts.</summary>
     public Dictionary<string, VolumeMount> VolumeBinds { get; init; } = [];
 
+    /// <inheritdoc cref="VolumeMounts.App"/>
+    public KeptApp? App { get; init; }
+
+    /// <summary>Where /app lies in <see cref="Merged"/>.</summary>
+    public string AppInLayers { get; init; } = "";
+
     /// <summary>Further addresses of the loopback interface.</summary>
     public string[] Addresses { get; init; } = [];
 

@@ -46,19 +46,33 @@ static class SandboxMounts
             DataSeeder.Seed(plan, data);
         foreach (var (target, source) in plan.Binds)
             ThreadNamespaces.Bind(source, target);
-        foreach (var (target, mount) in plan.VolumeBinds)
-            ThreadNamespaces.BindWithoutLinks(Path.Combine(plan.VolumeRoot!, mount.Folder), target);
-        if (plan.Container is { } container)
-        {
-            ThreadNamespaces.AllowPing(container.Ids.First, container.Ids.Outside(ServiceRules.IdCount - 1));
-            using var mounts = new ContainerMounts(plan, container);
-            lock (hub?.VolumeTurn ?? new())
-                mounts.FillVolume(line => WriteLine(streams[^1], line));
-            mounts.MountAll();
-        }
+        MountVolume(plan, line => WriteLine(streams[^1], line), hub?.VolumeTurn ?? new());
         ThreadNamespaces.Bind(".", LaunchPlan.Stage);
         Directory.SetCurrentDirectory("/");
         return keptBytes;
+    }
+
+    /// <summary>For a container, this makes all other mounts too.</summary>
+    static void MountVolume(LaunchPlan plan, Action<string> note, Lock turn)
+    {
+        using var app = plan.App is null ? null : new AppFolder(plan);
+        using var mounts = plan.Container is null ? null : new ContainerMounts(plan, plan.Container);
+        lock (turn)
+        {
+            mounts?.FillVolume(note);
+            app?.Update(note);
+        }
+        foreach (var (target, mount) in plan.VolumeBinds)
+        {
+            ThreadNamespaces.BindWithoutLinks(Path.Combine(plan.VolumeRoot!, mount.Folder), target);
+            if (mount.Path == ProcessSpec.AppPath)
+                app?.MountPackages(target);
+        }
+        if (plan.Container is not { } container)
+            return;
+        ThreadNamespaces.AllowPing(container.Ids.First, container.Ids.Outside(ServiceRules.IdCount - 1));
+        mounts!.MountAll();
+        app?.MountPackages(LaunchPlan.Merged + ProcessSpec.AppPath);
     }
 
     static bool TryTakeEarlierChanges(LaunchPlan plan)

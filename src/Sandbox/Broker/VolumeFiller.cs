@@ -43,7 +43,7 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
                 target.Rights = image.Rights;
             return;
         }
-        using var staging = OpenStaging();
+        using var staging = OpenStaging(volume, _ofRoot);
         if (ships)
         {
             verify();
@@ -65,9 +65,10 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
         // Root can write anyway, and other services expect the owner that a developer's files usually have.
         var rights = plan.User.Id != 0 && !bind.IsReadOnly ? _ofUser
             : plan.Ids.Rights(IdRange.AppId, IdRange.AppId, ConfinedTree.FolderMode);
-        using var staging = OpenStaging();
-        new BindUpdate(volume, staging, bind.Source!, plan.Binds, rights, note)
-            .Run(bind.Archive, plan.Archives.GetValueOrDefault(bind.Path));
+        using var staging = OpenStaging(volume, _ofRoot);
+        var unpacked = plan.Archives.GetValueOrDefault(bind.Path);
+        new BindUpdate(volume, staging, bind.Source!, plan.Binds, rights, note).Run(bind.Archive?.Sha256,
+            unpacked is null ? null : $"{unpacked}/{ServiceMount.Content}", () => TreeCheck.RequireIntact(unpacked!));
         if (bind.Archive is not null)
             return;
         using var folder = volume.Ensure(bind.Source!, _ofRoot);
@@ -75,14 +76,14 @@ sealed class VolumeFiller(ConfinedTree volume, ContainerPlan plan)
             folder.Rights = _ofUser;
     }
 
-    static void Delete(PinnedPath folder, string name) => SystemTool.Run(["/bin/rm", "-rf", $"{folder.Path}/{name}"]);
-
-    PinnedPath OpenStaging()
+    public static PinnedPath OpenStaging(ConfinedTree volume, FileRights rights)
     {
-        var folder = volume.Ensure(ServiceRules.NodeFolder, _ofRoot);
+        var folder = volume.Ensure(ServiceRules.NodeFolder, rights);
         Delete(folder, Staged);
         return folder;
     }
+
+    static void Delete(PinnedPath folder, string name) => SystemTool.Run(["/bin/rm", "-rf", $"{folder.Path}/{name}"]);
 
     /// <summary>The folder itself stays, since another service may have mounted it already.</summary>
     void Complete(string seed, PinnedPath target)

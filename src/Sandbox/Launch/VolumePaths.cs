@@ -21,7 +21,8 @@ static class VolumePaths
             : [.. Reserved, .. Generated, .. SharedPaths.OfSystem(), .. SharedPaths.Of(runtimes), .. spec.Files.Keys];
         foreach (var (path, subfolder) in mounts)
         {
-            if (!IsNormal(path) || !IsNormal($"/{subfolder}") || FileTree.Contains(path, spec.MountPoint))
+            if (!IsNormal(path) || !IsNormal($"/{subfolder}")
+                || (path == ProcessSpec.AppPath && spec.Volume.App is null))
                 throw Refuse(path, "name a folder by its absolute path, such as /data or /app/uploads");
             if (taken.Find(other => FileTree.Contains(other, path) || FileTree.Contains(path, other)) is { } used)
                 throw Refuse(path, $"the sandbox already has {used}; choose another folder, such as /data");
@@ -36,11 +37,11 @@ static class VolumePaths
 
     static Refusal Refuse(string path, string reason) => new(Refusal.Invalid, $"{path} cannot be a volume: {reason}");
 
-    /// <returns>The folders of the layers at the path.</returns>
+    /// <returns>The folders of the layers at the path; none for an <see cref="AppFolder"/>.</returns>
     static string[] Cover(SandboxFolder folder, string path)
     {
         var reached = folder.Spec.MountPoint;
-        if (!FileTree.Contains(reached, path))
+        if (!FileTree.Contains(reached, path) || path == reached)
             return [];
         var relative = Path.GetRelativePath(reached, path);
         var sources = Array.ConvertAll(folder.Layers, layer => Path.GetFullPath(layer, folder.Root));
@@ -55,6 +56,6 @@ static class VolumePaths
         }
         if (sources is [])
             folder.AddMountPoint(relative);
-        return sources;
+        return path == ProcessSpec.AppPath ? [] : sources;
     }
 }

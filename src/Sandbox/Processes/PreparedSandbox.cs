@@ -54,6 +54,8 @@ sealed class PreparedSandbox : IDisposable
                 OwnThreads = spec.Limits.OwnThreads,
                 Processors = spec.Limits.Processors,
                 StopSignal = spec.StopSignal,
+                App = spec.Volume?.App,
+                AppInLayers = Path.GetRelativePath(spec.MountPoint, ProcessSpec.AppPath),
                 EarlierChanges = spec.KeptFiles?.Folder,
                 Taken = (
                     from mount in spec.Container?.Mounts ?? []

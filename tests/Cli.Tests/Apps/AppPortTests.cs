@@ -25,7 +25,8 @@ public sealed class AppPortTests(RunningNetwork network)
     {
         using var taken = PortForward.TryListen(new(IPAddress.Loopback, 0), out _)!;
         var address = taken.Address;
-        await using var app = new TestApp(network, "ported").WriteServer(Server, $"tcp {{ {address.Port} = 7000 }}");
+        await using var app = new TestApp(network, "ported")
+            .WriteServer(Server, $"process.health = off\ntcp {{ {address.Port} = 7000 }}");
         Assert.Contains($"{address} is in use", (await app.TryDeployAsync()).Error);
         taken.Dispose();
         await app.DeployAsync();

@@ -36,11 +36,11 @@ public sealed class DatabaseToolTests(RunningNetwork network)
         await RefusedAsync("future", "restore", app.Name, "--at", "2999-01-01T00:00:00Z");
         await RefusedAsync("time zone", "restore", app.Name, "--at", then[..^"+02:00".Length]);
 
-        await app.CommandAsync("rm");
+        await app.CommandAsync("rm", "--discard-files");
         Assert.Matches(@"history\s+unused", await network.MustAsync("app", "db", "ls"));
         await app.DeployAsync();
         Assert.Equal("a b", await app.GetAsync());
-        await app.CommandAsync("rm");
+        await app.CommandAsync("rm", "--discard-files");
         await app.CommandAsync("rm", "--with-data");
         await RefusedAsync("no database", "show", app.Name);
     }

@@ -46,7 +46,8 @@ public sealed class PhpProductionServerTests(RunningNetwork network)
     [ProcessFact("php", Apache)]
     public async Task Rules_see_the_scheme_and_the_address_of_the_visitor()
     {
-        await using var app = new TestApp(network, "php-proxied").Configure("").Write("index.php", """
+        await using var app = new TestApp(network, "php-proxied").Configure("process.health = off")
+            .Write("index.php", """
                 <?php
                 $header = "Host: shop.example\r\nX-Forwarded-Proto: https\r\nX-Forwarded-For: 192.0.2.1";
                 $context = stream_context_create(['http' => ['header' => $header, 'follow_location' => 0]]);

@@ -25,6 +25,18 @@ public sealed class PhpProjectTests : ProjectFolderTest
     }
 
     [Theory]
+    [InlineData("1.0", false)]
+    [InlineData("0.9", true)]
+    public void Committed_packages_count_by_the_list_that_php_reads(string installed, bool needsComposer)
+    {
+        Write("""composer.json|{"name":"my/app"}""", """composer.lock|{"packages":[{"name":"a/b","version":"1.0"}]}""",
+            "vendor/autoload.php", $"vendor/composer/installed.php|'a/b' => array('pretty_version' => '{installed}'),"
+                + "'my/app' => array('pretty_version' => 'dev-main')");
+
+        Assert.Equal(needsComposer, new ComposerProject(new(Folder)).NeedsComposer);
+    }
+
+    [Theory]
     [InlineData("heroku-php-apache2", "sh .quil-server/php")]
     [InlineData("a && $(composer config bin-dir)/heroku-php-apache2 web/", "a && sh .quil-server/php web/")]
     [InlineData("vendor/bin/heroku-php-apache2 -C a.conf web", null)]

@@ -52,6 +52,14 @@ public sealed class StatementTests : ProjectFolderTest
     [InlineData("/app/instance", "requirements.txt",
         "app.py|import flask_sqlalchemy\nURI = 'sqlite:///site.db'\ndb.session.commit()")]
     [InlineData("/app/.sqlite shop.db", "a.csproj", """appsettings.json|{"Shop": "Data Source=shop.db"}""")]
+    [InlineData("/app", "index.php|<?php file_put_contents($path, $_POST['text']);")]
+    [InlineData("", "index.php|<?php fopen($path, 'r');", "vendor/a/b.php|file_put_contents($a, 1)")]
+    [InlineData("/app", Node, "lib/a.js|fs.writeFileSync(a, b); new Database('a.db').exec('insert into a')")]
+    [InlineData("/app", Node, "a.js|new (require('better-sqlite3'))(path)")]
+    [InlineData("", Node, "scripts/a.js|fs.writeFileSync(a, b)", "a.test.js|fs.writeFileSync(a, b)")]
+    [InlineData("", Node, "a.js|fs.writeFileSync(a, b)", "app.conf|process.instances = 2")]
+    [InlineData("/data", Node, "a.js|fs.writeFileSync(a, b)", "fly.toml|[mounts]\ndestination = '/data'")]
+    [InlineData("/app", "requirements.txt", "app.py|import flask\nopen(os.path.join(a, b), 'wb')")]
     [InlineData("", Node, """app.json|{"expo":{"name":"a"},"env":[],"addons":{}}""")]
     public void What_a_project_stores_is_kept(string kept, params string[] files)
         => Assert.Equal(kept, KeptBy(Plan(files)));

@@ -44,7 +44,7 @@ public sealed class UnkeptFilesTests(RunningNetwork network)
         {
             var (exit, _, error) = await network.RunAsync("value", change);
             Assert.True(exit == ExitCode.Conflict, $"{string.Join(' ', change)}: {error}");
-            Assert.Matches($"(?s){Photo}.*--volume /app/uploads.*--discard-files", error);
+            Assert.Matches($"(?s){Photo}.*--volume /app,.*--discard-files", error);
         }
         await app.CommandAsync("scale", "web=2");
         await app.CommandAsync("scale", "web=1");
@@ -77,6 +77,43 @@ public sealed class UnkeptFilesTests(RunningNetwork network)
         foreach (var file in files)
             Assert.Equal("++", await app.GetAsync(file));
         Assert.Equal("shipped+", await app.GetAsync("/app/uploads/logo"));
+    }
+
+    [ProcessFact("node", FilesApp.Needs)]
+    public async Task An_app_that_writes_files_keeps_its_folder_and_its_code_follows_the_deploys()
+    {
+        await using var app = new TestApp(network, "kept-app").Configure("").Write("server.mjs", Server)
+            .Write("Procfile", "web: node server.mjs").Write("page", "1").Write("rows", "1").Write("old/page", "1");
+        await app.Write("package.json", "{}").Configure("build = \"mkdir node_modules; echo -n 1 >node_modules/a\"")
+            .DeployAsync();
+        await app.PostAsync(Photo);
+        await app.PostAsync("/app/rows");
+
+        Directory.Delete(Path.Join(app.Folder, "old"), recursive: true);
+        var (exit, output, error) = await app.Write("page", "2").Write("rows", "2").TryDeployAsync();
+
+        Assert.True(exit == ExitCode.Ok, error);
+        Assert.Contains("keeps its own app/rows", output + error);
+        Assert.Equal("+ 1+ 2 none 1", await ReadAsync());
+        await app.CommandAsync("rollback");
+        Assert.Equal("+ 1+ 1 1 1", await ReadAsync());
+
+        async Task<string> ReadAsync() => string.Join(' ', await Task.WhenAll(
+            ((string[])[Photo, "/app/rows", "/app/page", "/app/old/page", "/app/node_modules/a"])
+            .Select(path => app.GetAsync(path))));
+    }
+
+    [ProcessFact("node", FilesApp.Needs)]
+    public async Task The_advised_volume_takes_a_file_among_the_code()
+    {
+        await using var app = await TestApp.DeployServerAsync(network, "taken-app", Server);
+        await app.PostAsync("/app/rows");
+        var asFile = await app.WriteServer(Server, "volume = /app/rows").TryDeployAsync();
+        Assert.Contains("has a file there", asFile.Error);
+
+        await app.WriteServer(Server.Replace("'none'", "'new'"), "volume = /app").DeployAsync();
+
+        Assert.Equal(("+", "new"), (await app.GetAsync("/app/rows"), await app.GetAsync()));
     }
 
     [ProcessFact("node")]

@@ -31,7 +31,8 @@ static partial class MetricsPage
     {
         var page = new MarkdownPage("Metrics", "the node's instruments and MetricCatalog.cs");
         page.Add($"""
-            `GET /metrics` on the admin port returns these metrics in the Prometheus text format. Over HTTPS, another machine needs a token.
+            `GET /metrics` on the admin port returns these metrics in the Prometheus text format.
+            Over HTTPS, another machine needs a token.
             There are [sample alert rules](../../samples/prometheus/alerts.yml).
 
             Unless this page says otherwise, a series may be absent until its first event. A histogram has the usual

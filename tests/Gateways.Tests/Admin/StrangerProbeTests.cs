@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Protocols.Routes;
 
@@ -23,9 +24,10 @@ public sealed class StrangerProbeTests
             TimeProvider.System, NullLogger.Instance);
         var http = new DefaultHttpContext
         {
-            Request = { Method = "GET", Scheme = scheme, Path = "/metrics", Headers = { Authorization = authorization } },
+            Request = { Method = "GET", Scheme = scheme, Path = "/metrics" },
             Connection = { RemoteIpAddress = IPAddress.Parse(address) },
         };
+        http.Request.Headers.Authorization = authorization;
 
         await pipeline.Handler([ProbeRoutes.Metrics.HandleRaw(one => ProbeEndpoints.MetricsAsync(one, metrics))],
             static _ => throw new InvalidOperationException())(http);

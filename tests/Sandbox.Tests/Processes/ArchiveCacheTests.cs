@@ -25,6 +25,17 @@ public sealed class ArchiveCacheTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task An_archive_is_discarded_at_once_unless_it_is_in_use()
+    {
+        var root = await UnpackAsync(TestArchive.Tar("a=1"));
+        using (Cache.Use(Path.GetFileName(root)))
+            Assert.False(Cache.Discard(Path.GetFileName(root)));
+
+        Assert.True(Cache.Discard(Path.GetFileName(root)));
+        Assert.False(Directory.Exists(root));
+    }
+
+    [LinuxFact]
     public async Task A_zip_has_links_and_backslashes_and_its_files_can_run()
     {
         var bytes = new MemoryStream();

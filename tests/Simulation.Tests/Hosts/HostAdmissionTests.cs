@@ -5,6 +5,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
+using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.Simulation.Tests.Hosts;

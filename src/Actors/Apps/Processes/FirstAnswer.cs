@@ -13,11 +13,13 @@ sealed class FirstAnswer(string name, ChangeSignal changes, TimeSpan silenceMax,
 
     TimeSpan? _askedSince, _failingSince;
 
+    /// <summary>Asks as a visitor would, since some apps store the address of their first request.</summary>
+    /// <param name="host">The app's own host name, if any.</param>
     /// <exception cref="Refusal">Its time is over.</exception>
-    public async Task<bool> TryAsync(IInstanceLink link, string? host)
+    public async Task<bool> TryAsync(IInstanceLink link, string? host, string? url)
     {
         _askedSince ??= changes.Now;
-        var status = await link.AskStatusAsync(host, Background.Stopping);
+        var status = await link.AskStatusAsync(host is null ? url : $"https://{host}", Background.Stopping);
         // A server that does not know the method has answered too.
         if (status is < 500 or 501)
             return true;

@@ -172,8 +172,15 @@ sealed class InstanceRun(
         _hasStarted = true;
         _sandbox = await SandboxRun.StartAsync(
             scope.Ports.Processes!.Value, spec with { Console = instance.Console?.Open(gate) }, _settings.Port, gate,
-            _changes, instance.Output, line => Log(name, line));
+            _changes, instance.Output, OnLine);
         return instance.Link = _sandbox.Link;
+
+        void OnLine(string line)
+        {
+            if (line.StartsWith(VolumeRules.OwnFile, StringComparison.Ordinal))
+                _note ??= line;
+            Log(name, line);
+        }
     }
 
     async Task<ProcessSpec> SpecOfAsync(string name, IReadOnlyList<string> command)
@@ -217,6 +224,9 @@ sealed class InstanceRun(
     {
         OnHidden = instance.Plan?.Live?.Version == app.Version ? null
             : files => _note = files is [] ? null : VolumeRules.HiddenNote(files),
+        App = _settings.Volumes?.Contains(ProcessSpec.AppPath) != true ? null : new(
+            string.Join(' ', _settings.Archives.Select(static one => one.Sha256)), app.Manifest.CreatedAt,
+            Updates: instance.Assigned.OwnsLog && !_hasStarted),
     };
 
     /// <param name="path">Null to wait only for the port.</param>
@@ -239,7 +249,7 @@ sealed class InstanceRun(
     async Task AwaitAnswerAsync(IInstanceLink link)
     {
         var answer = new FirstAnswer(instance.Name, _changes, ListenMax, ErrorMax);
-        while (!await answer.TryAsync(link, Host))
+        while (!await answer.TryAsync(link, Host, scope.Ports.UrlOf(app.Name)))
             await PauseAsync(RetryPause);
     }
 

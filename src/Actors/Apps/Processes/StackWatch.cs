@@ -113,7 +113,8 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
         try
         {
             return answer is null || Web is null
-                || (WebLink is { } link && await answer.TryAsync(link, stack.Specs.App.Manifest.Http.MainHost()));
+                || (WebLink is { } link
+                    && await answer.TryAsync(link, stack.Specs.App.Manifest.Http.MainHost(), stack.Specs.Url));
         }
         catch (Refusal silent)
         {

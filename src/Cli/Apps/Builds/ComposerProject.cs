@@ -9,7 +9,7 @@ sealed partial class ComposerProject(SourceFolder source)
 {
     public const string Manifest = "composer.json", Packages = "vendor";
 
-    const string Lock = "composer.lock";
+    const string Lock = "composer.lock", InstalledList = $"{Packages}/composer/installed.";
 
     /// <summary>Those that the project and its locked packages require, unless a polyfill provides them.</summary>
     public IReadOnlyList<string> Extensions
@@ -29,9 +29,18 @@ sealed partial class ComposerProject(SourceFolder source)
 
     /// <summary>False if there is nothing to install, or if the project brings exactly its locked packages.</summary>
     public bool NeedsComposer => source.Has(Manifest) && (source.Has($"{Packages}/autoload.php")
-        ? !source.Has(Lock) || !Versions(Lock).SetEquals(Versions($"{Packages}/composer/installed.json"))
+        ? !source.Has(Lock) || !Versions(Lock).SetEquals(Installed)
         : Read(Manifest) is not { } own || own.ContainsKey("autoload") || own.ContainsKey("scripts")
             || Keys(own, "require").Any(static name => name.Contains('/')));
+
+    /// <summary>Some projects commit only the list that PHP reads.</summary>
+    IEnumerable<string> Installed => source.Has(InstalledList + "json") ? Versions(InstalledList + "json")
+        : InstalledPackage().Matches(source.Read(InstalledList + "php"))
+            .Select(static one => $"{one.Groups["name"]} {one.Groups["version"]}")
+            .Where(one => !one.StartsWith($"{Read(Manifest)?["name"]} ", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"'(?<name>[\w.-]+/[\w.-]+)'\s*=>\s*array\s*\(\s*'pretty_version'\s*=>\s*'(?<version>[^']*)'")]
+    private static partial Regex InstalledPackage();
 
     [GeneratedRegex("^ext-(zend-)?(?<name>[a-z0-9_]+)$")]
     private static partial Regex Extension();

@@ -148,7 +148,9 @@ sealed class NodeToolchain(SourceFolder source) : Toolchain
             is { } version && VersionDemand.NumberIn(version) is [> 1, ..]);
         if (isThere)
             return;
-        await shell.RunAsync(build.FetchCommand("../tools"), cancel);
+        // Another prefix would also move the machine's settings, such as its registry and its CA.
+        var settings = OperatingSystem.IsWindows() ? "" : " --globalconfig \"$(npm config get globalconfig)\"";
+        await shell.RunAsync(build.FetchCommand("../tools") + settings, cancel);
         var folder = source.Folder(OperatingSystem.IsWindows() ? "../tools" : "../tools/bin");
         shell.Variables["PATH"] = $"{folder.Root}{Path.PathSeparator}{shell.SearchPath}";
     }

@@ -67,4 +67,15 @@ static class PhpExtensions
             rm -rf /var/lib/apt/lists/* /tmp/pear
             """;
     }
+
+    /// <summary>A phrase that names the packages with these extensions.</summary>
+    public static string DebianPackages(IEnumerable<string> extensions) => "Debian's " + string.Join(" and ", extensions
+        .Select(static name => name switch
+        {
+            "dom" or "simplexml" or "xmlreader" or "xmlwriter" or "xsl" => "php-xml",
+            "pdo_sqlite" => "php-sqlite3",
+            "mysqli" or "pdo_mysql" => "php-mysql",
+            "pdo_pgsql" => "php-pgsql",
+            _ => $"php-{name}",
+        }).Distinct());
 }

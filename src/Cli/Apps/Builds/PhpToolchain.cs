@@ -36,6 +36,9 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
 
     public override bool IsInstalled(LocalTools tools, bool builds) => tools.Has(Tool) && Lack(tools) is null;
 
+    public override string? MissingIn(LocalTools tools)
+        => Lack(tools) is var (_, remedy) ? remedy : _composer.NeedsComposer ? "Composer" : null;
+
     public override void Require(LocalTools tools, FlagAdvice advice)
     {
         if (Lack(tools) is var (problem, remedy))
@@ -89,6 +92,6 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
         }
         return tools.Has(Tool) && PhpExtensions.Missing(tools, _composer.Extensions) is [_, ..] missing
             ? ($"the project requires {string.Join(", ", missing.Select(static name => $"ext-{name}"))}, "
-                + "which this machine's PHP lacks", "what is missing") : null;
+                + "which this machine's PHP lacks", PhpExtensions.DebianPackages(missing)) : null;
     }
 }

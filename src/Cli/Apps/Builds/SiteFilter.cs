@@ -11,7 +11,8 @@ sealed partial class SiteFilter
     static readonly IgnoreRules Private = new(
     [
         "*.env", "*.key", "*.pem", "*.p12", "*.pfx", "*.ppk", "*.jks", "id_rsa", "id_dsa", "id_ecdsa", "id_ed25519",
-        "*.php", "*.phtml", "*.asp", "*.aspx", "*.jsp", "*.cgi",
+        "*.php", "*.phtml", "*.asp", "*.aspx", "*.jsp", "*.cgi", "*.php.dist", "*.php.old", "*.bak", "*.dump",
+        "*.sql.gz", "error_log", "secrets.json", "secrets.y*ml", "credentials.json",
     ]);
 
     /// <summary>What a project's own folder has beside its pages.</summary>

@@ -67,6 +67,9 @@ abstract class Toolchain
     /// <param name="builds">Whether the standard steps will run.</param>
     public virtual bool IsInstalled(LocalTools tools, bool builds) => tools.Has(Tool);
 
+    /// <summary>What a machine that has its main program still lacks; null if it cannot tell.</summary>
+    public virtual string? MissingIn(LocalTools tools) => null;
+
     /// <summary>Precedes a build with the installed runtime.</summary>
     /// <exception cref="CliException">The machine lacks something that the app needs.</exception>
     public virtual void Require(LocalTools tools, FlagAdvice advice)

@@ -128,6 +128,7 @@ static class ApacheFiles
         @"^\Q${QUIL_ROOT}\E(/.*)?/\.(?!well-known(/|$))",
         @"\.(sqlite[23]?|s3db|db3?)(-wal|-shm|-journal)?$",
         @"\.(sql|sql\.gz|dump|log|ini|env|key|pem|p12|pfx|ppk|jks|inc|phar|phps|bak|orig|swp)$",
+        @"/(error_log|(secrets|credentials)\.(json|ya?ml)|config\.ya?ml|backups?\.(zip|tar|tar\.gz|tgz))$",
         @"~$|\.php\.(dist|old|save|sample|example|txt)$|/id_(rsa|dsa|ecdsa|ed25519)$",
         @"^\Q${QUIL_APP}\E/(app\.conf|app\.json|fly\.toml|procfile|dockerfile[^/]*|(docker-)?compose[^/]*\.ya?ml)$",
         @"^\Q${QUIL_APP}\E/(auth\.json|composer\.(json|lock)|vendor/composer/.*|vendor/[^/]+/[^/]+/.*\.php)$",

@@ -194,7 +194,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
                      where version is not null && !one.Demand!.Allows(version)
                      select (Toolchain: one, Version: version)).ToList();
         var old = unmet.FindAll(one => isNew && new VersionDemand("", $"<{one.Toolchain.Tag}").Allows(one.Version));
-        var lacks = List(missing.Select(one => _tools.Has(one.Tool) ? $"a tool of {one.Title}" : one.Title)
+        var lacks = List(missing
+            .Select(one => _tools.Has(one.Tool) ? one.MissingIn(_tools) ?? $"a tool of {one.Title}" : one.Title)
             .Concat(old.Select(static one => $"{one.Toolchain.Title} {one.Toolchain.Demand!.Range}")));
         var cause = IsOnMember && MayChoose && lacks != "" ? $", because the member lacks {lacks}" : null;
         if (cause is not null && PrefersDockerfile && ProcessProject.DescribesProcess(path))

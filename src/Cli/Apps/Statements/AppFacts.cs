@@ -7,6 +7,9 @@ namespace QuilActors.Cli.Apps;
 /// <param name="Services">The names of its add-ons.</param>
 sealed record AppFacts(IReadOnlyList<string> Variables, IReadOnlyList<string> Services, bool HasDatabase)
 {
+    /// <inheritdoc cref="QuilActors.Protocols.Admin.AppCheckView.MayKeepApp"/>
+    public bool MayKeepApp { get; init; } = true;
+
     /// <summary>Whether it has a SQL server, as an add-on or elsewhere.</summary>
     public bool HasSqlServer => Variables.Contains(AddOns.DatabaseVariable)
         || Services.Any(static name => AddOns.Named(name).Exports.ContainsKey(AddOns.DatabaseVariable));
@@ -22,5 +25,6 @@ sealed record AppFacts(IReadOnlyList<string> Variables, IReadOnlyList<string> Se
     }
 
     public AppFacts With(IEnumerable<string> variables, IEnumerable<string> services, bool hasDatabase = false)
-        => new([.. Variables, .. variables], [.. Services, .. services], HasDatabase || hasDatabase);
+        => new([.. Variables, .. variables], [.. Services, .. services], HasDatabase || hasDatabase)
+        { MayKeepApp = MayKeepApp };
 }

@@ -41,6 +41,8 @@ sealed partial class FrameworkStores(ProjectLayout layout, AppFacts facts)
     [GeneratedRegex(@"^DB_(HOST|URL|DATABASE)\b", RegexOptions.Multiline)]
     private static partial Regex LaravelServer();
 
+    public bool Applies => Source.Has("manage.py") || Source.Has("bin/rails") || Source.Has("artisan");
+
     public IEnumerable<Statement> Read() => Source.Has("manage.py") ? OfDjango()
         : Source.Has("bin/rails") ? OfRails() : Source.Has("artisan") ? OfLaravel() : [];
 

@@ -8,6 +8,8 @@ namespace QuilActors.Cli.Apps;
 /// <param name="IsImage">Whether it is built from its Dockerfile.</param>
 sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bool IsImage)
 {
+    const string Whole = ProcessSpec.AppPath;
+
     /// <summary>Where the official images of PHP and Node.js have an app.</summary>
     static readonly string[] UsualFolders = [ProcessSpec.AppPath, "/var/www/html", "/usr/src/app"];
 
@@ -91,8 +93,8 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
         var (own, kept) = (InProject(path), Translate(path));
         if (own == ".")
         {
-            return [new Statement.Unused(origin, $"{path} is not kept, because each deploy replaces the code there; "
-                + $"keep a folder in it with {Advice.Flag("--volume", $"{kept}/data")}")];
+            return [new Statement.Unused(origin, $"{path} is not kept for that alone, because it has the code; "
+                + $"keep it with {Advice.Flag("--volume", IsImage ? $"{kept}/data" : Whole)}")];
         }
         if (own is not null && HasCode(own))
             return [WithCode(origin, kept)];
@@ -138,5 +140,5 @@ sealed partial record ProjectLayout(ProcessProject Project, FinalStage Stage, bo
         && Source.Folder(folder).Find("*", depth: 2).Exists(static file => CodeFiles.Contains(Path.GetExtension(file)));
 
     Statement.Unused WithCode(string origin, string path) => new(origin, $"{path} is not kept, because a volume would "
-        + $"hide later changes of its code; keep it with {Advice.Flag("--volume", path)}");
+        + $"hide later changes of its code; keep it with {Advice.Flag("--volume", IsImage ? path : Whole)}");
 }

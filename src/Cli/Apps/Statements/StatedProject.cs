@@ -27,7 +27,11 @@ sealed partial class StatedProject
         Apply(ComposeStatements.Read(_layout, _facts));
         Apply(DockerfileStatements.Read(_layout));
         Apply([.. new FrameworkStores(_layout, _facts).Read()]);
+        if (MayGuess)
+            Apply(FileStores.Read(_layout));
         Apply([.. SqliteStores.Read(_layout, _facts)]);
+        if (MayGuess && !_facts.HasSqlServer)
+            Apply(FileStores.ReadSqlite(_layout));
     }
 
     public ProcessProject Project { get; private set; }
@@ -46,6 +50,11 @@ sealed partial class StatedProject
     AppProcess Draft => Project.Draft.Process;
 
     AppProcess Resolved => Project.Manifest.Process!;
+
+    /// <summary>Whether nothing has said where its data lies. An app.conf with a command or several instances does.
+    /// </summary>
+    bool MayGuess => !_layout.IsImage && _facts.MayKeepApp && !new FrameworkStores(_layout, _facts).Applies
+        && Resolved is { Volumes: null, HasDatabase: false, Instances: null or 1 } && Resolved.Web == Draft.Web;
 
     [GeneratedRegex(@"\.(fly\.dev|internal|flycast|herokuapp\.com)\b")]
     private static partial Regex OtherPlatform();
@@ -132,7 +141,7 @@ sealed partial class StatedProject
 
     bool Link(Statement statement, string path)
     {
-        if (_links.Contains(path))
+        if (_links.Contains(path) || Draft.Volumes?.Contains(ProcessSpec.AppPath) == true)
             return true;
         // The app's own list may keep the file where it is.
         var listed = Plain.With(Plain.Draft with { Process = Plain.Draft.Process with { Volumes = null } });

@@ -41,11 +41,13 @@ sealed class InstanceLink : IInstanceLink
 
     public async Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel)
     {
+        // An app that forces HTTPS would otherwise redirect.
+        var origin = host is null ? null : $"https://{host}";
         try
         {
             await using var socket = await ConnectAsync(_port, cancel);
             return socket is null ? $"nothing listens on port {_port}"
-                : path is not null && await SendAsync(socket, HttpMethod.Get, path, host, cancel)
+                : path is not null && await SendAsync(socket, HttpMethod.Get, path, origin, cancel)
                     is (< 200 or >= 300) and var status ? $"GET {path} returned {status}" : null;
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
@@ -54,12 +56,12 @@ sealed class InstanceLink : IInstanceLink
         }
     }
 
-    public async Task<int?> AskStatusAsync(string? host, CancellationToken cancel)
+    public async Task<int?> AskStatusAsync(string? origin, CancellationToken cancel)
     {
         try
         {
             await using var socket = await ConnectAsync(_port, cancel);
-            return socket is null ? null : await SendAsync(socket, HttpMethod.Head, "/", host, cancel);
+            return socket is null ? null : await SendAsync(socket, HttpMethod.Head, "/", origin, cancel);
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
         {
@@ -95,13 +97,13 @@ sealed class InstanceLink : IInstanceLink
     }
 
     /// <returns>The status of the response.</returns>
-    async Task<int> SendAsync(Stream socket, HttpMethod method, string path, string? host, CancellationToken cancel)
+    async Task<int> SendAsync(Stream socket, HttpMethod method, string path, string? origin, CancellationToken cancel)
     {
+        var visited = new Uri(origin ?? $"https://localhost:{_port}");
         using var connection = new Http1Connection(socket, reuse: static _ => { }, _time);
-        using var request = new HttpRequestMessage(method, $"http://{host ?? $"localhost:{_port}"}{path}");
+        using var request = new HttpRequestMessage(method, $"http://{visited.Authority}{path}");
         request.Headers.ConnectionClose = true;
-        // An app that forces HTTPS would otherwise redirect.
-        request.Headers.Add(ProxyHeaders.Proto, "https");
+        request.Headers.Add(ProxyHeaders.Proto, visited.Scheme);
         request.Headers.Add("User-Agent", "quil-health-check");
         using var response = await connection.SendAsync(request, [], ProbeTimeout, cancel);
         // Many servers log an error if their client leaves early. An endless body does not fail the check.

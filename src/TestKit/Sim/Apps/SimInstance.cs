@@ -96,7 +96,7 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
         _handler is null || !IsRunning ? "nothing listens"
             : path is null || IsHealthy ? null : $"GET {path} returned 500");
 
-    public Task<int?> AskStatusAsync(string? host, CancellationToken cancel)
+    public Task<int?> AskStatusAsync(string? origin, CancellationToken cancel)
         => Task.FromResult(_handler is null || !IsRunning ? null : Status);
 
     public void Terminate()

@@ -38,7 +38,8 @@ public sealed class StoredVariableTests : ComposeTest
     public void A_later_value_gives_the_services_that_a_new_build_would(string? built)
     {
         Write("shop/.env|URL=db://u:${KEY}@db", "shop/db.env|BOTH=${KEY}${KEY}\nOTHER=old");
-        var yaml = App("command: run '--key=${KEY}' old", "env_file: db.env", "configs: [conf]", "ports: ['${PORT:-80}']",
+        var yaml = App("command: run '--key=${KEY}' old", "env_file: db.env", "configs: [conf]",
+            "ports: ['${PORT:-80}']",
             "environment: { A: '${URL}', B: '${NONE:-${KEY:-default}}', C: '$$KEY ${PORT:-80}' }",
             "healthcheck: { test: 'check ${KEY}' }") + "configs: { conf: { content: 'é ${KEY}' } }";
         if (built is not null)

@@ -151,7 +151,15 @@ sealed record VolumeMounts(IVolumeFile Volume, IReadOnlyList<VolumeMount> Mounts
     /// <summary>If set, it is told before the start of up to 20 files of the archives that the volume lacks or has
     /// with other content, by their paths in the sandbox.</summary>
     public Action<IReadOnlyList<string>>? OnHidden { get; init; }
+
+    /// <summary>Null unless a mount is /app, which the sandbox fills instead.</summary>
+    public KeptApp? App { get; init; }
 }
+
+/// <summary>The version whose files a volume at /app gets.</summary>
+/// <param name="Content">Changes with those files.</param>
+/// <param name="Updates">False for a further process, which finds them there.</param>
+sealed record KeptApp(string Content, long DeployedAt, bool Updates);
 
 /// <param name="Path">In the sandbox: absolute and normalised, and not inside another mount.</param>
 /// <param name="Folder">In the volume.</param>

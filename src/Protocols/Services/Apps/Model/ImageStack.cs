@@ -15,6 +15,8 @@ static class ImageStack
     {
         var service = live?.Stack?.Find(AppProcess.WebType) is { IsApp: true } own ? own : null;
         var declared = DeclaredBy(process.Image);
+        if (process.Volumes?.Contains(ProcessSpec.AppPath) == true)
+            throw Input.Wrong($"the volume {ProcessSpec.AppPath} of an image", VolumeFolders.DataOnly);
         if (process is { HasDatabase: false, Instances: null or <= 1 })
         {
             return service is not null || process.HasVolumes || declared is [_, ..]
@@ -26,7 +28,8 @@ static class ImageStack
                 + "volumes instead of `database`; remove that setting, or deploy under another --name");
         }
         // Several instances cannot share a folder, so the deploy warns of each.
-        var added = declared.Where(path => process.HasDatabase && VolumeFolders.BrokenRule(path, process) is null);
+        var added = declared.Where(path => process.HasDatabase
+            && VolumeFolders.BrokenRule(path, process with { ImageReference = reference }) is null);
         return process with
         {
             ImageReference = reference,

@@ -5,6 +5,9 @@ static class VolumeFolders
 {
     public const int CountMax = 32;
 
+    public const string DataOnly
+        = "a folder with data, such as \"/app/uploads\", because each deploy replaces the code";
+
     static readonly string[] NodeFolders = ["/proc", "/dev", "/sys", "/run/quil", $"/{ServiceRules.NodeFolder}"];
 
     /// <summary>Without an image, a sandbox has these from its machine.</summary>
@@ -23,11 +26,15 @@ static class VolumeFolders
     public static bool Covers(IEnumerable<string>? folders, string path)
         => folders?.Any(folder => $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal)) == true;
 
+    /// <summary>Whether the volume can have all of /app, whose shipped files then follow the deploys. That needs a
+    /// build from source.</summary>
+    public static bool MayKeepApp(AppProcess process) => process is { HasOwnCode: true, ImageReference: null };
+
     /// <returns>What the path must be instead; null if it is valid.</returns>
     public static string? BrokenRule(string path, AppProcess process)
     {
-        if (path is "/" or ProcessSpec.AppPath)
-            return "a folder with data, such as \"/app/uploads\", because each deploy replaces the code";
+        if (path == "/" || (path == ProcessSpec.AppPath && !MayKeepApp(process)))
+            return DataOnly;
         if (!IsPlain(path))
             return "an absolute path as the app sees it, such as \"/data\" or \"/app/uploads\", without .. or a colon";
         // Before the build, it is not known whether there is an image.

@@ -38,7 +38,8 @@ static class DiscardedFiles
         var declared = (next.Image?.Volumes ?? []).Where(path => !IsTemporary(path, true) && !Covers(kept, path))
             .Where(path => !ServiceRules.IsKernelPath(path)).Take(FoldersMax).ToList();
         var own = folders.FindAll(one => one.Service is null || next.Stack?.Find(one.Service)?.IsApp == true);
-        var line = LineFor([.. kept, .. declared.Concat(own.Select(one => one.Path)).Select(MountFor)]);
+        var line = LineFor([.. kept, .. declared.Concat(own.Select(one => one.Path))
+            .Select(path => VolumeFor(path, next) ?? ProcessSpec.DataPath)]);
         return
         [
             .. folders.Select(one => $"the files that {one.Service ?? "the app"} has written in {one.Path}, such as "
@@ -48,8 +49,8 @@ static class DiscardedFiles
                 + $"restart or failover; {Remedy(path)}"),
         ];
 
-        string Remedy(string path)
-            => $"to keep them, {(IsRoot(path) ? $"write them to {MountFor(path)} and " : "")}set `{line}` in app.conf";
+        string Remedy(string path) => VolumeFor(path, next) is not null ? $"to keep them, set `{line}` in app.conf"
+            : $"to keep them, write them to {ProcessSpec.DataPath} and set `{line}` in app.conf";
     }
 
     /// <summary>For the app's log.</summary>
@@ -70,17 +71,21 @@ static class DiscardedFiles
         return found;
     }
 
-    /// <summary>A volume there would hide the app's code.</summary>
-    public static bool IsRoot(string path) => path is ProcessSpec.AppPath or ProcessSpec.ImageRoot;
+    /// <summary>The volume that keeps a folder. A smaller one within /app could hide later versions of its code.
+    /// </summary>
+    /// <returns>Null if none can.</returns>
+    public static string? VolumeFor(string path, AppProcess process)
+        => VolumeFolders.MayKeepApp(process) && VolumeFolders.Covers([ProcessSpec.AppPath], path) ? ProcessSpec.AppPath
+            : IsRoot(path) ? null : path;
 
-    static string MountFor(string path) => IsRoot(path) ? ProcessSpec.DataPath : path;
+    static bool IsRoot(string path) => path is ProcessSpec.AppPath or ProcessSpec.ImageRoot;
 
     static bool Covers(IEnumerable<string> folders, string path)
         => VolumeFolders.Covers(folders.Where(static folder => !IsRoot(folder)), path);
 
     static string LineFor(List<string> paths)
     {
-        var quoted = paths.Distinct().Where(path => !Covers(paths.Except([path]), path))
+        var quoted = paths.Distinct().Where(path => !VolumeFolders.Covers(paths.Except([path]), path))
             .Select(path => $"\"{path}\"").ToList();
         return $"volume = {(quoted is [var only] ? only : $"[{string.Join(", ", quoted)}]")}";
     }

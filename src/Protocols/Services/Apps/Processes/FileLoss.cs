@@ -51,17 +51,19 @@ sealed class FileLoss(DeployedApp live)
         + string.Join(", ", DiscardedFiles.Outermost(lost).Select(one
             => $"{one.Path}{(one.Service is null ? "" : $" of {one.Service}")} (such as {one.Example})"));
 
-    /// <summary>How to keep a folder, as a phrase that follows "to keep them,".</summary>
-    public string RemedyFor(WrittenFolder folder, FlagAdvice advice)
+    /// <summary>How to keep these folders, as a phrase that follows "to keep them,".</summary>
+    public string RemedyFor(IReadOnlyList<WrittenFolder> lost, FlagAdvice advice)
     {
-        if (folder.Service is { } service)
+        if (lost.Select(static one => one.Service).OfType<string>().FirstOrDefault() is { } service)
         {
             return $"copy them out with `quil app run {live.Name} --service {service}` and tar, "
                 + "and import them into a new volume";
         }
-        return DiscardedFiles.IsRoot(folder.Path) || NewFolders(Process with { Volumes = [folder.Path] }) is []
+        var paths = lost.Select(one => DiscardedFiles.VolumeFor(one.Path, Process)).Distinct().ToList();
+        return paths.Contains(null) || NewFolders(Process with { Volumes = paths! }).Count < paths.Count
             ? "export them through the app, and let it write to a folder that `volume` names"
-            : $"deploy one instance with {advice.Flag("--volume", folder.Path)}, which takes them along";
+            : $"deploy one instance with {string.Join(' ', paths.Select(path => advice.Flag("--volume", path)))}, "
+                + "which takes them along";
     }
 
     string FingerprintOf(StackService service, AppManifest manifest, IReadOnlyDictionary<string, string> secrets)

@@ -40,7 +40,7 @@ static class InstanceSpecs
     /// <summary>Runs the app's own image as under Docker.</summary>
     public static ProcessSpec AsContainer(ProcessSpec spec, ImageConfig image, ContainerGrant? grant) => spec with
     {
-        Volume = spec.Volume is { } kept ? new(kept.Volume, []) : null,
+        Volume = spec.Volume is { } kept ? kept with { Mounts = [], OnHidden = null } : null,
         Container = ContainerSpec.For(grant) with
         {
             User = image.User,

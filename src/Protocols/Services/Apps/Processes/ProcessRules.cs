@@ -33,6 +33,7 @@ static class ProcessRules
     {
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
+        { Volumes: { } kept } when kept.Contains(ProcessSpec.AppPath) => $"the volume {ProcessSpec.AppPath}",
         _ => null,
     };
 

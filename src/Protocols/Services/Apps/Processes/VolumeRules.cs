@@ -69,6 +69,9 @@ static class VolumeRules
         => $"the volume hides these files of the new version: {string.Join(", ", files.Select(AppPaths.Quote))}; "
             + "ship them in another folder, and copy them in the release command";
 
+    /// <summary>Begins the note on a shipped file that the app has changed or created too.</summary>
+    public const string OwnFile = "the volume keeps its own ";
+
     /// <summary>The error if the volume's own files would hide those that it should take from an instance.</summary>
     public static string HasFolder(string path) => $"the volume has {path} from an earlier version, so it cannot take "
         + "the files that the running one has there; first end those with `quil app restart NAME --discard-files`";

@@ -23,5 +23,5 @@ interface IInstanceLink : IAsyncDisposable
 
     /// <summary>Sends <c>HEAD /</c> in the same way.</summary>
     /// <returns>The status of the response; null if there is none.</returns>
-    Task<int?> AskStatusAsync(string? host, CancellationToken cancel);
+    Task<int?> AskStatusAsync(string? origin, CancellationToken cancel);
 }
