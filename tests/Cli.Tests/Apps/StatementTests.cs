@@ -150,7 +150,7 @@ public sealed class StatementTests : ProjectFolderTest
     [InlineData("its volumes are unknown", "compose.yaml|services: [")]
     [InlineData("-o build=dockerfile", "fly.toml|deploy.release_command = '/usr/bin/up'")]
     [InlineData("/etc/shop can be kept only in an image", "Dockerfile|FROM a\nVOLUME /etc/shop")]
-    [InlineData("-o volume=/app/themes", "themes/a.css", "Dockerfile|FROM a\nVOLUME /app/themes")]
+    [InlineData("keep it with -o volume=/app", "themes/a.css", "Dockerfile|FROM a\nVOLUME /app/themes")]
     [InlineData("-o with=postgres", "compose.yaml|services: { db: { image: 'postgres:17' } }")]
     [InlineData("-o volume=/data", "compose.yaml|services: { notes: { image: a/b, volumes: ['a:/data'] } }")]
     [InlineData("`mail: node b.js`", Compose + "[]\n  mail: { build: ., command: node b.js }")]

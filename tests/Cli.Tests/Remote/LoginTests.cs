@@ -76,7 +76,7 @@ public sealed class LoginTests(RunningNetwork network) : IDisposable
     [Trait("speed", "slow")]
     public async Task A_deploy_token_reuses_only_the_archives_of_its_live_version()
     {
-        const string Server = "import http from 'http'; http.createServer().listen(process.env.PORT);";
+        const string Server = "import http from 'http'; http.createServer((_, r) => r.end()).listen(process.env.PORT);";
         await using var app = await TestApp.DeployServerAsync(network, "uploader", Server);
         await LoginAsync("uploader", "deploy:uploader");
         app.WriteServer($"{Server} // changed");

@@ -1,5 +1,9 @@
 #!/bin/sh
-# httpd runs this for each request to /.
+# httpd runs this for each request to /. A deploy's check sends HEAD, which is no visit.
+if [ "$REQUEST_METHOD" = HEAD ]; then
+  printf 'Content-Type: text/plain\r\n\r\n'
+  exit
+fi
 count=$(printf 'INCR visits\r\nQUIT\r\n' | nc redis 6379 | sed -n 's/^:\([0-9]*\).*/\1/p')
 if [ -z "$count" ]; then
   printf 'Status: 503 Service Unavailable\r\n\r\nRedis does not answer.\n'

@@ -22,8 +22,12 @@ sealed class ComposeLoader(ComposeFolder folder, Diagnostics report, StoredValue
 
     /// <summary>The value that a variable has in a line of the loaded project; null if it is not set.</summary>
     public string? ValueOf(string name, SourceLine at)
+        => _variables.GetValueOrDefault(at.Folder, _variables[folder.Root])(name);
+
+    /// <summary>The same, for a key that names a variable instead of having a reference.</summary>
+    public string? Insert(string name, SourceLine at)
     {
-        if (_variables.GetValueOrDefault(at.Folder, _variables[folder.Root])(name) is { } value)
+        if (ValueOf(name, at) is { } value)
             return marks is null ? value : ReferenceMarks.Around(name, value);
         marks?.Fix(name);
         return null;

@@ -163,7 +163,7 @@ sealed class MountReader(Field root, ComposeFolder folder, ComposeLoader loader)
         if (file.NonEmpty() is { } path)
             return folder.Read(ComposeFolder.Resolve(path, file.At.Folder), file.At) ?? [];
         var name = variable.NonEmpty();
-        if ((name is null ? content.Text() : loader.ValueOf(name, variable.At)) is { } text)
+        if ((name is null ? content.Text() : loader.Insert(name, variable.At)) is { } text)
             return Encoding.UTF8.GetBytes(text);
         if (name is not null)
             variable.Refuse($"the variable {name} needs a value; set it in .env or in your shell");

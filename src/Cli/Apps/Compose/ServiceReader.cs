@@ -202,7 +202,7 @@ sealed class ServiceReader(Field root, ComposeFolder folder, ComposeLoader loade
                 field.Refuse("the name ends with a space; write NAME=value");
             if (field.IsRespelled)
                 field.Note($"YAML changes the spelling of {name}'s value, as under Docker; quotes would keep it");
-            if ((field.Text() ?? loader.ValueOf(name, field.At)) is { } value)
+            if ((field.Text() ?? loader.Insert(name, field.At)) is { } value)
                 values[name] = value;
             else
                 values.Remove(name);

@@ -19,7 +19,8 @@ static partial class FileStores
     private static partial Regex Tooling();
 
     [GeneratedRegex("""\b(writeFile|appendFile|createWriteStream|outputFile|writeJson|outputJson)(Sync)?\(|"""
-        + """\bdiskStorage\(|\bmulter\(\s*\{\s*dest\b|["'](lowdb|node-json-db|(@seald-io/)?nedb[\w-]*|level)["'/]""")]
+        + """\bdiskStorage\(|\bmulter\(\s*\{\s*dest\b|"""
+        + """(\bfrom|\brequire\()\s*["'](lowdb|json-server|node-json-db|(@seald-io/)?nedb[\w-]*|level)["'/]""")]
     private static partial Regex JavaScript();
 
     [GeneratedRegex("""\b(file_put_contents|move_uploaded_file)\s*\(|\bfopen\s*\([^;]*,\s*["'][waxc][bt+]*["']|"""

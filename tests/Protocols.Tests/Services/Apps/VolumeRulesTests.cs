@@ -11,7 +11,6 @@ public sealed class VolumeRulesTests
 
     [Theory]
     [InlineData("/", "replaces the code")]
-    [InlineData("/app/", "replaces the code")]
     [InlineData("uploads", "absolute path")]
     [InlineData("", "absolute path")]
     [InlineData("/data/../app", "without ..")]
@@ -21,6 +20,17 @@ public sealed class VolumeRulesTests
     [InlineData("/etc/gitea", "apart from /etc")]
     public void A_path_that_cannot_be_kept_is_refused(string path, string rule)
         => Assert.Contains(rule, _world.Ask(Deploy(Keeping("/data", path))).Message);
+
+    [Fact]
+    public void All_of_the_app_is_kept_only_from_source_and_at_level_9()
+    {
+        var whole = Keeping("/app");
+        Assert.Contains("replaces the code", Assert.Throws<Refusal>(
+            () => ImageStack.Arrange(whole, "shop:1", image: null, live: null)).Message);
+
+        _world.Level = ChainLevel.Integrity;
+        Assert.Contains("quil upgrade finish", _world.Ask(Deploy(whole)).Message);
+    }
 
     [Fact]
     public void Nested_and_repeated_paths_count_once() => Assert.Equal(
