@@ -117,6 +117,10 @@ public sealed class AccountRestoreTests(AccountRestoreTests.RestoredAccount acco
             Assert.True(exit == ExitCode.Ok, error);
             Assert.Matches(@"epoch\s+1\b", output);
             await Restored.InitializeAsync();
+            await Eventually.ReadAsync(() => Restored.RunAsync("", "status"),
+                static run => run.Output.Contains("quil backup resume", StringComparison.Ordinal));
+            Assert.Matches(@"(?m)^site\s.*\bdisabled\b", await Restored.MustAsync("app", "ls"));
+            await Restored.MustAsync("backup", "resume");
         }
 
         public async Task DisposeAsync()

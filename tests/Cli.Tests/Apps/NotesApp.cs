@@ -53,10 +53,6 @@ static class NotesApp
         return async restored =>
         {
             await using TestApp again = new(restored, "saved"), copy = new(restored, "saved-copy");
-            await Eventually.ReadAsync(() => restored.RunAsync("", "status"),
-                static run => run.Output.Contains("quil backup resume", StringComparison.Ordinal));
-            Assert.Matches(@"(?m)^saved\s.*\bdisabled\b", await restored.MustAsync("app", "ls"));
-            await restored.MustAsync("backup", "resume");
             await Eventually.ReadAsync(
                 () => restored.RunAsync("", "app", "db", "shell", again.Name, ""), static run => run.Exit == 0);
             Assert.Equal("a c d", await again.GetAsync("/d"));

@@ -36,6 +36,26 @@ public class ContainerTests(TestVolumes volumes) : IClassFixture<TestVolumes>
     }
 
     [ContainerFact]
+    public async Task A_volume_at_app_follows_the_image_but_has_neither_its_packages_nor_loses_a_change()
+    {
+        using var volume = volumes.Open();
+        var mount = new ServiceMount(MountKind.Volume, "/app") { Source = "app" };
+
+        await RunAsync(1, "echo -n own >/app/rows; echo -n new >/app/new; touch /app/node_modules/own");
+
+        Assert.Equal(["2ownnew2 a"], (await RunAsync(2,
+            "cd /app; echo $(cat code rows new node_modules/a) $(ls node_modules)")).TakeLast(1));
+
+        async Task<IEnumerable<string>> RunAsync(int version, string script)
+        {
+            var spec = Spec(script, new() { Mounts = [mount] }, volume);
+            spec = spec with { Volume = spec.Volume! with { App = new($"{version}", version, Updates: true) } };
+            return await volumes.Host.RunAsync(spec, await TestImage.BusyBox,
+                TestArchive.Tar($"app/code={version}", $"app/rows={version}", $"app/node_modules/a={version}"));
+        }
+    }
+
+    [ContainerFact]
     public async Task Only_the_command_receives_the_stop_signal()
     {
         const string script = $"trap 'sleep .3; echo $(($$>1)); exit' USR1; (trap 'echo child' USR1; {Forever}) & wait";
