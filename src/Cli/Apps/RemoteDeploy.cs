@@ -23,12 +23,13 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
         using var admin = context.Admin(parsed);
         var (name, words) = (flags.Name ?? FindName(), Words(resetsFlags, discardsFiles));
         var isNamed = (flags.Name ?? ProcessProject.NameIn(_source.Root)) is not null;
-        await ProjectIdentity.ClaimAsync(admin, _source.Root, name, isNamed, cancel);
+        var marks = await ProjectIdentity.ClaimAsync(admin, _source.Root, name, isNamed, cancel);
         await SendVariablesAsync(admin, name, cancel);
         using var folder = new BuildFolder(name);
         using var body = new StreamContent(IsPulled ? Stream.Null : Pack(folder.PathOf("source.tar.gz"), cancel));
         var route = words.Aggregate(
             AppBuildRoutes.Submit.With(AppRoutes.App, name), (all, word) => all.With(AppBuildRoutes.Flag, word));
+        route = marks.Aggregate(route, static (all, mark) => all.With(AppRoutes.Project, mark));
         await BuildVerbs.FollowAsync(context, parsed, admin, await admin.UploadAsync(route, body, cancel), cancel);
     }
 

@@ -49,6 +49,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         IsByAdmin = AdminCaller.Of(http).Token is null or { Scope: AdminToken.All },
         IsFromForm = AdminGuard.IsBrowser(http) ? true : null,
         Flags = http.Repeated(AppBuildRoutes.Flag),
+        Project = AppRequests.Project(http),
     };
 
     static ItemList<BuildView> ListOf(SourceState state) => new(

@@ -61,7 +61,7 @@ sealed class BuildRunner(AdminContext context, IBuildMachine machine, ILoggerFac
             return BuildCommand.ErrorOf(await ExecuteAsync(job, spec with
             {
                 Archives = source is null ? [] : [source.Sha256],
-                OnOutput = output.Log.Add,
+                OnOutput = line => output.Log.Add(job.Variables.Mask(line)),
             }, cancel), spec.Limits);
         }
         catch (Exception fault) when (fault is IOException or FilesException)

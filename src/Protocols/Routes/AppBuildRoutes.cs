@@ -36,7 +36,7 @@ static class AppBuildRoutes
         "POST apps/{app}/builds", "Have a member build and deploy an app", BuildViewJson.Default)
     {
         Commands = "quil app deploy",
-        Parameters = [AppRoutes.App, Flag],
+        Parameters = [AppRoutes.App, Flag, AppRoutes.Project],
         Right = AdminRight.Deploy,
         Accepts = ["application/gzip", ComposeType],
         IsLongRunning = true,

@@ -117,6 +117,19 @@ public sealed class UnkeptFilesTests(RunningNetwork network)
     }
 
     [ProcessFact("node")]
+    public async Task A_build_on_a_member_remembers_its_folder_too()
+    {
+        await using var app = new TestApp(network, "same-remote").Write("index.html", "own");
+        await using var other = new TestApp(network, "far-away").Write("same-remote/index.html", "other");
+        await network.MustAsync("app", "deploy", app.Folder, "--remote");
+
+        var (exit, _, error) = await network.RunAsync("", "app", "deploy", Path.Join(other.Folder, app.Name));
+
+        Assert.True(exit == ExitCode.Conflict, error);
+        await network.MustAsync("app", "deploy", app.Folder);
+    }
+
+    [ProcessFact("node")]
     public async Task A_folder_does_not_replace_the_app_of_another_with_its_name()
     {
         await using var app = new TestApp(network, "same-name").Write("server.js", Server)

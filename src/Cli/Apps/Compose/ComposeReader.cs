@@ -17,6 +17,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
 
     readonly Diagnostics _report = new() { Advice = deploy.Advice };
     readonly SortedSet<string> _fromShell = new(StringComparer.Ordinal), _unset = new(StringComparer.Ordinal);
+    readonly HashSet<string> _valued = [];
 
     /// <summary>Null unless a member builds it.</summary>
     string? Seed => shell(GeneratedVariables.Seed);
@@ -152,6 +153,7 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         SkipsBuild = deploy.SkipsBuild,
         ShellVariables = [.. _fromShell],
         Referenced = Stored.Referenced,
+        Valued = Stored.Referenced?.Intersect(_valued).ToList(),
     };
 
     Variables WithGenerated(Variables given) => Seed is not { } seed ? given
@@ -162,6 +164,8 @@ sealed class ComposeReader(DeployFlags deploy, ComposeFlags flags, Variables she
         var value = given(name);
         if (value is null or "")
             _unset.Add(name);
+        else
+            _valued.Add(name);
         return value;
     };
 

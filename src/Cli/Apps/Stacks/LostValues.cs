@@ -17,13 +17,13 @@ sealed class LostValues(DeployPlan plan, Func<string, string, DeployPlan?> load)
             .Except([GeneratedVariables.Commit, GeneratedVariables.Branch]),
     ];
 
-    /// <exception cref="CliException">The live version may have taken one of them from the list or from a shell.
+    /// <exception cref="CliException">The live version may have taken one of them from the list, a shell or a file.
     /// </exception>
     public void RequireNone(ComposeChoices live, IReadOnlyList<VariableView> stored)
     {
         var lost = Candidates(plan, live).FindAll(name => stored.FirstOrDefault(one => one.Name == name) is { } one
             ? Matters(name, isOverridden: one is { ForApp: true, Kind: not VariableSurvey.Generated })
-            : live.ShellVariables.Contains(name) && Matters(name, isOverridden: false));
+            : live.ShellVariables.Concat(live.Valued ?? []).Contains(name) && Matters(name, isOverridden: false));
         if (lost is [])
             return;
         var remote = lost.Exists(name => stored.Any(one => one.Name == name))

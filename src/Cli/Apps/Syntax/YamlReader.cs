@@ -102,7 +102,10 @@ sealed class YamlReader(Diagnostics report)
         var start = parser.Consume<NodeEvent>();
         var tag = start.Tag.IsEmpty ? null : start.Tag.Value;
         if (tag is ['!', ..] and not (YamlValue.Reset or YamlValue.Override))
-            report.Warn(at, "an unknown tag is dropped; put text that begins with ! in quotes");
+        {
+            Action<SourceLine, string> tell = start is Scalar ? report.Refuse : report.Warn;
+            tell(at, "an unknown tag would be dropped; put text that begins with ! in quotes");
+        }
         YamlValue value = start switch
         {
             Scalar { Style: ScalarStyle.Plain } plain when tag != StringTag => PlainScalars.Resolve(at, plain.Value),

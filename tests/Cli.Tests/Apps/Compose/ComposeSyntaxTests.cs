@@ -83,6 +83,7 @@ public sealed class ComposeSyntaxTests : ComposeTest
     [InlineData("services:\n\tapp:", "2: .*tabs")]
     [InlineData("services:\n\u00A0 app:", "2: .*no-break")]
     [InlineData("```yaml\nservices:", "1: .*Markdown")]
+    [InlineData("services:\n  a: { image: a, environment: { KEY: !secret7 } }", "2: .*quotes")]
     [InlineData("services:\n  a: [b,\n  c: d", "3: .*bracket")]
     public void Invalid_yaml_is_located(string yaml, string pattern) => Assert.Matches(pattern, Refused(yaml));
 

@@ -104,6 +104,18 @@ public sealed class KeptFlagTests : ComposeTest
     }
 
     [Fact]
+    public async Task A_checkout_without_the_env_file_does_not_empty_its_values()
+    {
+        Write("shop/.env|KEY=own", "shop/compose.yaml|" + App("ports: [80]", "command: 'run ${KEY} ${NONE}'"));
+        var live = (await LoadAsync(new())).Compose!.Choices;
+        File.Delete(Path.Join(Shop, ".env"));
+
+        var refused = await Assert.ThrowsAsync<CliException>(() => LoadAsync(live));
+
+        Assert.Contains("would lose its values of KEY, which", refused.Message);
+    }
+
+    [Fact]
     public async Task A_secret_that_the_node_delivers_and_a_variable_that_never_had_a_value_are_no_loss()
     {
         Write("shop/compose.yaml|" + App("ports: [80]", "environment: [KEY, 'A=${NONE}']")

@@ -46,6 +46,18 @@ public sealed class VariableListTests : BuildTest
     }
 
     [Fact]
+    public void The_log_of_a_build_hides_the_values_that_look_secret()
+    {
+        Set("NPM_TOKEN", "npm_0123456789", forBuilds: true);
+        Set("MAIL", "smtp://me:word@mail.example", forBuilds: true);
+        Set("PUBLIC_URL", "https://shop.example", forBuilds: true);
+        Push();
+
+        Assert.Equal("*** *** https://shop.example",
+            Claim()!.Variables.Mask("npm_0123456789 smtp://me:word@mail.example https://shop.example"));
+    }
+
+    [Fact]
     public void Build_steps_get_only_the_variables_that_ask_for_it_and_the_commit()
     {
         Set("PUBLIC_URL", "for-steps", forBuilds: true);

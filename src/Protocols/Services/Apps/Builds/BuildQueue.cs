@@ -80,6 +80,7 @@ sealed class BuildQueue(TableTransaction tx)
             Archive = old.Archive,
             Branch = old.Branch,
             Commit = old.Commit,
+            Project = old.Project,
             Subject = old.Subject,
             Author = old.Author,
             Approved = approves ? old.Number : isPending && request.IsByAdmin ? old.Approved : null,

@@ -29,6 +29,9 @@ sealed record ComposeChoices
     /// <summary>The names of the variables that its files refer to; null if they are unknown, or too many.</summary>
     public IReadOnlyList<string>? Referenced { get; init; }
 
+    /// <summary>Those of <see cref="Referenced"/> that had a value; null if that is unknown.</summary>
+    public IReadOnlyList<string>? Valued { get; init; }
+
     /// <summary>Whether a deploy token chose them. They must then be repeated, since they would otherwise decide what
     /// an administrator's next deploy reads and publishes.</summary>
     public bool IsFromToken { get; init; }
@@ -38,7 +41,8 @@ sealed record ComposeChoices
             && names.All(static one => one.Length <= NameCharsMax && !one.Any(char.IsControl)) ? [.. names] : null;
 
     public bool IsWellFormed() => Files.Concat(EnvFiles).Concat(Profiles).Concat(ShellVariables).Append(Web ?? "")
-        .Concat(Referenced ?? []).All(static text => text is not null && !text.Any(char.IsControl));
+        .Concat(Referenced ?? []).Concat(Valued ?? [])
+        .All(static text => text is not null && !text.Any(char.IsControl));
 
     /// <summary>What is stored if a deploy token sends these.</summary>
     public ComposeChoices SentByToken(ComposeChoices? live) => this with

@@ -156,7 +156,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Lease = lease,
             Commit = build?.Commit,
-            Project = options.Project
+            Project = (build is null ? options.Project : build.Project)
                 ?? (app.Version == 0 ? null : AppRows.Version(tx, app.Serial, app.Version).Project),
             Origin = build is null ? null : new(build.Caller, build.Branch, build.Author, build.Subject),
             VariablesRead = build?.Attempt?.Token,

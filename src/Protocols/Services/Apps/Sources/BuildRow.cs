@@ -57,6 +57,9 @@ sealed record BuildRow(string App, string Caller)
 
     public string? Commit { get; init; }
 
+    /// <inheritdoc cref="AppVersionRow.Project"/>
+    public IReadOnlyList<string>? Project { get; init; }
+
     /// <summary>The first line of the commit's message.</summary>
     public string? Subject { get; init; }
 

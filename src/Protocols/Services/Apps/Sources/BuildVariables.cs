@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The stored variables, as one build on a member gets them.</summary>
@@ -5,7 +7,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Withheld">Listed ones that only fill the references of a Compose file. They are in no file and no
 /// environment of the build's sandbox.</param>
 /// <param name="BuildOnly">See <see cref="AppSource.Variables"/>.</param>
-sealed record BuildVariables(
+sealed partial record BuildVariables(
     IReadOnlyDictionary<string, string> ForSteps, IReadOnlyDictionary<string, string> Withheld,
     IReadOnlyDictionary<string, string> BuildOnly)
 {
@@ -16,6 +18,14 @@ sealed record BuildVariables(
     /// <summary>Those that override the project's files.</summary>
     public IEnumerable<KeyValuePair<string, string>> Listed => ForSteps.Concat(Withheld);
 
+    /// <summary>The longest come first. Short ones would occur in the output by chance.</summary>
+    string[] Secrets => field ??=
+    [
+        .. Listed.Concat(BuildOnly).Where(static one => SecretAssignment().IsMatch($"{one.Key}={one.Value}"))
+            .SelectMany(static one => one.Value.Split('\n')).Where(static part => part.Length >= 8)
+            .OrderByDescending(static part => part.Length),
+    ];
+
     public static BuildVariables Of(
         IEnumerable<KeyValuePair<string, ListedVariable>> listed, IReadOnlyDictionary<string, string> buildOnly)
     {
@@ -24,5 +34,12 @@ sealed record BuildVariables(
         return new(byReach[true].ToDictionary(), byReach[false].ToDictionary(), buildOnly);
     }
 
+    /// <summary>Hides the values that look secret in a line of a build's output.</summary>
+    public string Mask(string line) => Secrets.Aggregate(
+        line, static (text, secret) => text.Replace(secret, "***", StringComparison.Ordinal));
+
     public override string ToString() => "the variables of a build";
+
+    [GeneratedRegex(@"^[^=]*(pass|secret|token|key|auth|credential)|=\w+://[^/]*:[^/]*@", RegexOptions.IgnoreCase)]
+    private static partial Regex SecretAssignment();
 }
