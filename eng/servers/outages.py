@@ -194,8 +194,10 @@ class Outages:
             time.sleep(0.2)
         during, between = (statistics.median(one) for one in seconds)
         say(f"the median write took {1000 * during:.1f} ms in the flood, and {1000 * between:.1f} ms without it")
+        token = self.servers[0].run("quil admin-token create metrics --scope read-only --quiet").strip()
         for server in self.servers:
-            stored = float(re.findall(r"(?m)^quil_stored_log_bytes (\S+)", self.call_admin(server, "metrics"))[0])
+            metrics = self.call_admin(server, "metrics", f"--oauth2-bearer {token}")
+            stored = float(re.findall(r"(?m)^quil_stored_log_bytes (\S+)", metrics)[0])
             say(f"{server.name} stores {stored / 2 ** 20:.1f} MiB of logs")
             require(0.8 < stored / APP_LOG_BYTES < 1.02, "that is not the app's limit")
         self.laptop.run("quil app disable flood")
