@@ -53,6 +53,7 @@ public sealed class StatementTests : ProjectFolderTest
         "app.py|import flask_sqlalchemy\nURI = 'sqlite:///site.db'\ndb.session.commit()")]
     [InlineData("/app/.sqlite shop.db", "a.csproj", """appsettings.json|{"Shop": "Data Source=shop.db"}""")]
     [InlineData("/app", "index.php|<?php file_put_contents($path, $_POST['text']);")]
+    [InlineData("/app", ".htaccess|DirectoryIndex wiki.php", "wiki.php|<?php fopen($path, 'wb');")]
     [InlineData("", "index.php|<?php fopen($path, 'r');", "vendor/a/b.php|file_put_contents($a, 1)")]
     [InlineData("/app", Node, "lib/a.js|fs.writeFileSync(a, b); new Database('a.db').exec('insert into a')")]
     [InlineData("/app", Node, "a.js|new (require('better-sqlite3'))(path)")]

@@ -47,9 +47,11 @@ public sealed class WrittenFilesTests
             Volumes = ["/srv", "/tmp", "/var/lib/notes"],
         };
         var warnings = DiscardedFiles.Warnings(
-            new() { Image = image, Volumes = ["/srv"] }, [new("/app", "/app/a")]);
+            new() { Image = image, ImageReference = "notes", Volumes = ["/srv"] }, [new("/app", "/app/a")]);
         Assert.Collection(warnings,
             text => Assert.Contains("""to /data and set `volume = ["/srv", "/var/lib/notes", "/data"]`""", text),
             text => Assert.Contains("VOLUME /var/lib/notes", text));
+        Assert.EndsWith("set `volume = \"/app\"` in app.conf", Assert.Single(
+            DiscardedFiles.Warnings(new() { Web = "serve", Volumes = ["/app/data"] }, [new("/app/public", "a")])));
     }
 }

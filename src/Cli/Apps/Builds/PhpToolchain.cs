@@ -29,7 +29,11 @@ sealed class PhpToolchain(SourceFolder source) : Toolchain
 
     public override string Image => $"php:{Tag}-apache";
 
-    string? DocumentRoot => Array.Find(["public", "web", "."], folder => source.Has($"{folder}/index.php"));
+    string? DocumentRoot => Array.Find(["public", "web", "."], folder => source.Has($"{folder}/index.php"))
+        ?? (HasOtherFrontScript ? "." : null);
+
+    bool HasOtherFrontScript => source.Has(ApacheFiles.Rules) && source.Find("*.php") is [_, ..]
+        && !source.Has(SiteOutput.Index) && !source.Has("package.json");
 
     public override StartCommand? FindCommand()
         => DocumentRoot is { } root ? new($"{ApacheFiles.Command} {root}") : null;

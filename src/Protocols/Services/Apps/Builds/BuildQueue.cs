@@ -18,7 +18,8 @@ sealed class BuildQueue(TableTransaction tx)
         if (source.Previews is null)
         {
             throw new Refusal(Refusal.Invalid, $"only the branch {source.Branch ?? "main"} is deployed; "
-                + $"`quil app previews {source.App} on` gives the others URLs of their own");
+                + $"push this one as {branch}:{source.Branch ?? "main"}, or give the others URLs of their own with "
+                + $"`quil app previews {source.App} on`");
         }
         var name = PreviewRules.NameOf(source.App, branch);
         return previews.Count(one => one.App != name) < PreviewRules.CountMax ? name : throw new Refusal(
