@@ -109,6 +109,7 @@ def rotate(network: Network, work: Path) -> str:
 
 
 def check_restored(home: str, work: Path, words: str, digests: dict[str, str]) -> None:
+    backup(home, "resume")
     require({folder: files("digest", folder) for folder in digests} == digests, "the restored volume differs")
     require(files("fill", "later", 3, 1000) == files("digest", "later"), "the restored volume takes no writes")
     say(f"the restored node has the volume, takes writes, and made backup {backup(home, 'now')['last']['id']}")

@@ -222,6 +222,7 @@ class Drill:
         self.first.run(RESTORE[1].replace("/backups", f"/backups{prefix}"), typed=self.words)
         printed = self.first.run(f"{self.with_ca(RESTORE[2])} --yes")
         find("has its owner", printed)
+        self.first.run(RESTORE[3])
         self.log_in(printed)
         self.customers.verify(self.first)
 

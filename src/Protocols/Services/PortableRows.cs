@@ -50,7 +50,7 @@ static class PortableRows
     /// builds.</summary>
     /// <param name="epochs">How many account epochs after the saved one the new members have.</param>
     public static Row Restored(Row row, uint epochs)
-        => row.Key != TableTransaction.CounterKey ? AppRows.HoldAfterRestore(RestoredBuilds.Cancel(row)) : row with
+        => row.Key != TableTransaction.CounterKey ? RestoredApps.Hold(RestoredBuilds.Cancel(row)) : row with
         {
             Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
                 $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),

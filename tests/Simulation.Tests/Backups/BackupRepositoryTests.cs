@@ -177,7 +177,8 @@ public sealed class BackupRepositoryTests : IDisposable
     public void A_backup_is_due_after_the_clock_was_set_back()
     {
         const long Then = 1L << 40;
-        var plan = new BackupPlan(KeepOne, new() { Started = Then, Renewed = Then, Last = new("", 0, 0, 0, 0, 0, 0) });
+        var plan = new BackupPlan(
+            KeepOne, new() { Since = Then, Started = Then, Renewed = Then, Last = new("", 0, 0, 0, 0, 0, 0) });
         Assert.False(plan.IsDue(Then + 1, 0, "n1"));
         Assert.True(plan.IsDue(Then - TimeSpan.MillisecondsPerDay, 0, "n1"));
     }

@@ -1,7 +1,10 @@
+using QuilActors.Actors;
 using QuilActors.Actors.Chain;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Simulation.Tests.Joining;
 using QuilActors.TestKit.Sim;
@@ -45,6 +48,20 @@ sealed class Servers(Role role)
         role.Network.Succeed(machine.Genesis!);
         Found(machine.Node);
         machine.StartMember();
+        await role.Clients.InsistAsync("the restored network resumes", () => ResumeAsync(machine.Node));
+    }
+
+    /// <summary>What <c>quil backup resume</c> does.</summary>
+    async Task ResumeAsync(SimNode node)
+    {
+        var listed = await Cluster.CallAsync(node, AppCalls.List());
+        foreach (var (app, _) in AppCalls.Read<AppSummaryPage>(listed).Apps.Where(one => one.App.IsRestored == true))
+            (await Cluster.CallAsync(node, AppCalls.SetDisabled(app.Name, isDisabled: false))).Open();
+        if ((await AskBackupsAsync(new GetBackupStatus())).IsPaused == true)
+            await AskBackupsAsync(new ScheduleBackups(new()));
+
+        async Task<BackupStatusView> AskBackupsAsync(BackupRequest request)
+            => Part.Expect<BackupStatusView>(await Cluster.AskAsync(node, static actors => actors.Storage, request));
     }
 
     public async Task JoinAsync(SimNode inviter)

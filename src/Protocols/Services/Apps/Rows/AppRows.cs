@@ -1,4 +1,3 @@
-using System.Text.Json;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 
@@ -16,17 +15,6 @@ static class AppRows
     public const string RetentionAlarm = "app-retention";
 
     public static bool Any(Rows rows) => rows.CountUnder(Prefix) > 0;
-
-    /// <summary>Disables the app of this row, and leaves any other row as it is. The original may still run, and its
-    /// copy would send the same mail.</summary>
-    public static Row HoldAfterRestore(Row row) => row.Key.StartsWith(Prefix, StringComparison.Ordinal)
-        && JsonSerializer.Deserialize(row.Value, RegistryJson.Default.AppRow) is { IsDisabled: false } app
-            ? row with
-            {
-                Value = JsonSerializer.SerializeToUtf8Bytes(
-                    app with { IsDisabled = true, IsRestored = true }, RegistryJson.Default.AppRow),
-            }
-            : row;
 
     public static AppRow? Find(TableTransaction tx, string name) => tx.Get<AppRow>(Prefix + name);
 
