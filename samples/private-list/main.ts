@@ -1,6 +1,7 @@
 // A list is a private graph, with a private chat that is named after the graph's id.
 import {
-  type Changes, type Graph, iri, literal, type PrivateChat, PrivateClient, type PrivateGraph, statement, UnknownOutcome,
+  type Changes, formatName, type Graph, iri, literal, type PrivateChat, PrivateClient, type PrivateGraph, statement,
+  UnknownOutcome,
 } from '@quilactors/private';
 import init, * as oxigraph from 'oxigraph/web.js';
 import wasm from 'oxigraph/web_bg.wasm';
@@ -77,9 +78,12 @@ async function renewWords() {
 /** Creates the user at the first visit. */
 async function user(): Promise<PrivateClient> {
   if (me) return me;
-  if (!await PrivateClient.exists(keys)) setUnsaved(true);
-  me = await PrivateClient.open(keys, relay, options);
-  void navigator.storage.persist();
+  // Another tab may be creating the user.
+  me = await navigator.locks.request(keys, async () => {
+    if (await PrivateClient.exists(keys)) return PrivateClient.open(keys, relay, options);
+    setUnsaved(true);
+    return PrivateClient.create(keys, relay, options);
+  });
   if (me.recoveryWords) await showWords(me.recoveryWords);
   return me;
 }
@@ -111,13 +115,13 @@ async function followList(list: PrivateGraph) {
     drawItems(graph);
     const { members } = await list.who();
     $('members').textContent = members.map(({ name, isSelf, standing }) =>
-      name + (isSelf ? ' (you)' : standing === 'active' ? '' : ` (${standing})`)).join(' · ');
+      formatName(name) + (isSelf ? ' (you)' : standing === 'active' ? '' : ` (${standing})`)).join(' · ');
   }
 }
 
 async function followChat(chat: PrivateChat) {
   for await (const { from, isOwn, time, text = '' } of chat.follow()) {
-    const heading = element('small', {}, element('bdi', {}, from), ` · ${time.toLocaleString([],
+    const heading = element('small', {}, element('bdi', {}, formatName(from)), ` · ${time.toLocaleString([],
       { month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit' })}`);
     $('messages').append(element('li', { className: isOwn ? 'own' : '' }, heading, text));
     $('messages').scrollTop = $('messages').scrollHeight;

@@ -67,7 +67,8 @@ sealed class NodeGateways(
         StopInOrder(platform.Sweeper);
         onStop(apps.TcpPorts.DisposeAsync);
         var s3 = BuildS3(node, platform);
-        var relay = new RelayGateway(node.Files, s3.RefusalOfPutAsync, node.Metrics, TimeProvider.System);
+        var relay = new RelayGateway(
+            node.Files, s3.RefusalOfPutAsync, node.Metrics, TimeProvider.System, () => Clock.Now(system));
         relay.Measure(meter, ports.Feed);
         s3.Spaces = relay.HandleAsync;
         platform.ServeAws(s3.HandleAsync);

@@ -32,7 +32,8 @@ sealed record ReadSpace(string Bucket, SpaceId Id, long From, TimeSpan Wait = de
 sealed record StopWaiting(ReadSpace Read) : RelayRequest<RelayDone>(Read.Bucket);
 
 /// <param name="MayCreate">The client has a grant, or the relay is open to it.</param>
-sealed record AppendEntry(string Bucket, SpaceId Id, SpaceEntry Entry, bool MayCreate = false)
+/// <param name="IsRepair">The client says that a full space needs the entry.</param>
+sealed record AppendEntry(string Bucket, SpaceId Id, SpaceEntry Entry, bool MayCreate = false, bool IsRepair = false)
     : RelayRequest<RelayDone>(Bucket);
 
 /// <summary>Stores a part or a welcome.</summary>

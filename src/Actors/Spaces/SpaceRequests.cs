@@ -100,7 +100,7 @@ sealed class SpaceRequests(
         var next = head.Append(entry, trimmedBytes: header.Floor == head.Last.Floor ? head.TrimmedBytes
             : header.Floor == entry.Position ? head.DataBytes
             : (await EntryAtAsync(space, head, header.Floor))?.DataBytesBefore ?? head.TrimmedBytes);
-        return (await RoomAsync()).AdmitEntry(head, next, entry);
+        return (await RoomAsync()).AdmitEntry(head, next, entry, append.IsRepair);
     }
 
     async Task<RelayDone> UploadAsync(StoredSpace space, StoreUpload upload)

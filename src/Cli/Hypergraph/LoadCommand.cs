@@ -52,8 +52,8 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
             var load = new LoadCommand(context, parsed);
             await using var lines = new StreamWriter(RdfFiles.Scratch());
             foreach (var (number, file) in parsed.GetValue(names)!.Index())
-                await files.ReadAsync(
-                    parsed, file, parsed.GetValue(graph), $"{number}", record => load.Check(record, lines), cancel);
+                await files.ReadAsync(parsed, file, parsed.GetValue(graph), $"{number}",
+                    record => load.Check(record, lines, isPrivate: target is not null), cancel);
             files.End(parsed);
             files.Report(parsed);
             await lines.FlushAsync(cancel);
@@ -98,11 +98,14 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
             yield return (part.ToString(), count, replaces);
     }
 
-    void Check(DataRecord record, StreamWriter lines)
+    void Check(DataRecord record, StreamWriter lines, bool isPrivate)
     {
         foreach (var (index, quad) in record.Quads.Index())
         {
-            Statements.RequireStorable(quad);
+            if (isPrivate)
+                Statements.RequireUsersValid(quad);
+            else
+                Statements.RequireStorable(quad);
             lines.Write(!record.Replaces ? Added : index == 0 ? Begins : Continues);
             lines.WriteLine(quad.ToString());
             if (++_total % 1000 == 0)

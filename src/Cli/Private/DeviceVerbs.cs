@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Accounts;
 using QuilActors.Client.Private;
+using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Cli.Private;
 
@@ -110,7 +111,8 @@ sealed class DeviceVerbs(CliContext context, PrivateVerbs verbs)
     Command List() => verbs.OnDevice("ls", "List your devices", async (call, me) =>
     {
         var devices = await me.ListDevicesAsync(call.Cancel);
-        call.Print.List(devices, PrivateJson.Default.PrivateMember, new("NAME", device => device.Name),
+        call.Print.List(devices, PrivateJson.Default.PrivateMember,
+            new("NAME", device => SpaceNames.Show(device.Name)),
             new("STATE", device => device.IsSelf ? "this device" : SpaceVerbs.StandingOf(device)),
             new("FINGERPRINT", device => device.Fingerprint));
         if (!HasWords(devices))
@@ -122,7 +124,7 @@ sealed class DeviceVerbs(CliContext context, PrivateVerbs verbs)
         var name = new Argument<string>("name") { Description = "a device, or 'words' to replace the recovery words" };
         return verbs.OnDevice("rm", "Remove a device, and replace your keys in all spaces", async (call, me) =>
         {
-            var device = call.Parsed.GetValue(name)!.Trim();
+            var device = call.Parsed.GetValue(name)!;
             if (device == PersonalSpace.Words)
             {
                 PhraseOutput.Print(context, call.Parsed, await me.ReplaceRecoveryKeyAsync(call.Cancel), WordsAdvice);

@@ -14,11 +14,11 @@ sealed class MessageVerbs(CliContext context, PrivateVerbs verbs)
     public Command[] Build() => [Send(), Read(), Talk()];
 
     static string TextOf(PrivateMessage message) => ChatText.Of(message.Time.UtcDateTime,
-        message.IsNotice ? null : message.From,
+        message.IsNotice ? null : SpaceNames.Show(message.From),
         message.Text ?? $"({Units.Count(message.Bytes.Length, "byte")}; -o json shows them)");
 
     static string NamesOf(SpaceInfo info)
-        => Plain.Line($"* {string.Join(", ", info.Members.Select(static one => one.Name))}");
+        => Plain.Line($"* {string.Join(", ", info.Members.Select(static one => SpaceNames.Show(one.Name)))}");
 
     /// <summary>The position of the last so many lines.</summary>
     static async Task<long> StartOfAsync(PrivateChat chat, int last, CancellationToken cancel) => last == 0

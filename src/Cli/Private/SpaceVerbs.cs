@@ -20,7 +20,7 @@ sealed class SpaceVerbs(CliContext context, PrivateVerbs verbs)
         foreach (var space in spaces)
             rows.Add(await RowOfAsync(me, space, outage is not null, call.Cancel));
         call.Print.List(rows, PrivateJson.Default.SpaceRow,
-            new("NAME", row => row.Name),
+            new("NAME", row => SpaceNames.Show(row.Name)),
             new("KIND", row => (row.IsForgetful ? "forgetful " : "") + row.Kind),
             new("KEEP", row => row.KeepSeconds is { } keep ? DurationOption.Spell(TimeSpan.FromSeconds(keep)) : ""),
             new("MEMBERS", row => $"{row.Members}", Right: true),
@@ -85,7 +85,8 @@ sealed class SpaceVerbs(CliContext context, PrivateVerbs verbs)
             var space = source is not null ? await CopyAsync(me, source, parsed.GetValue(name)!, call.Cancel)
                 : await me.CreateAsync(parsed.GetValue(name)!, parsed.GetValue(chat) ? SpaceUse.Chat : SpaceUse.Graph,
                     options, call.Cancel);
-            verbs.Done(call, $"created the {KindOf(space.Space)} '{space.Name}', in which you are {user.UserName}",
+            verbs.Done(call, $"created the {KindOf(space.Space)} '{space.Name}', in which you are "
+                + user.UserName.Trim(),
                 new() { ["name"] = space.Name, ["kind"] = KindOf(space.Space) });
         }, name, chat, graph, from, keep, forgetful, member);
     }
@@ -126,7 +127,7 @@ sealed class SpaceVerbs(CliContext context, PrivateVerbs verbs)
                 call.Print.One(info, PrivateJson.Default.SpaceInfo);
                 return;
             }
-            call.Print.Table(info.Members, new("NAME", member => member.Name),
+            call.Print.Table(info.Members, new("NAME", member => SpaceNames.Show(member.Name)),
                 new("STATE", member => member.IsSelf ? "you" : StandingOf(member)),
                 new("ROLE", member => member.IsAdmin ? "admin" : "member"),
                 new("FINGERPRINT", member => member.Fingerprint));
@@ -135,7 +136,7 @@ sealed class SpaceVerbs(CliContext context, PrivateVerbs verbs)
 
     Command Remove()
     {
-        var member = new Argument<string>("member") { Description = "a member, or the guest of an unused link" };
+        var member = new Argument<string>("member") { Description = "the name or fingerprint of a member or guest" };
         return verbs.OnSpace<PrivateSpace>("remove", "Remove a member, who reads nothing later", async (call, space) =>
         {
             var name = call.Parsed.GetValue(member)!;

@@ -27,6 +27,8 @@ sealed class DeviceFolder
 
     public string Root { get; }
 
+    public required DeviceClock Clock { get; init; }
+
     public Uri Relay { get; private set; }
 
     static ReadOnlySpan<byte> Header => "quil-private-device/1\n"u8;
@@ -43,29 +45,34 @@ sealed class DeviceFolder
         }
         var key = (isRepeated ? KeyOfEarlierSetup(path, options) : null) ?? options.Entropy(KeyBytes);
         var stored = options.Passphrase is { } phrase ? PassphraseBox.Close(phrase, key, Header, options.Entropy) : key;
-        var folder = new DeviceFolder(path, relay, key, stored, options.Passphrase is not null, options.Entropy);
+        var folder = new DeviceFolder(path, relay, key, stored, options.Passphrase is not null, options.Entropy)
+        { Clock = new(options) };
         folder.MoveTo(relay);
         return folder;
     }
 
     public static DeviceFolder Open(string path, PrivateOptions options)
     {
-        var file = Path.Combine(path, FileName);
-        var bytes = File.Exists(file) ? File.ReadAllBytes(file) : [];
-        if (!bytes.AsSpan().StartsWith(Header) || Checksum.Of(bytes) != 0)
-            throw Damaged(file);
-        var reader = new CanonicalReader(bytes.AsSpan()[Header.Length..^sizeof(uint)]);
-        var (url, isLocked, stored) = (reader.Text(UrlBytesMax), reader.Flag(), reader.Bytes(BoxBytesMax).ToArray());
-        if (!reader.Complete)
-            throw Damaged(file);
+        var (url, isLocked, stored) = ReadFile(path);
         if (!isLocked && options.Passphrase is not null)
         {
             throw new PrivateException(PrivateError.Conflict, $"{path} is not locked, although a passphrase is given",
-                "give none; a folder is locked when it is created");
+                "give none, or lock it with `quil encryption lock`");
         }
-        return new(
-            path, new(url), isLocked ? Unlock(path, stored, options) : stored, stored, isLocked, options.Entropy);
+        return new(path, new(url), isLocked ? Unlock(path, stored, options) : stored, stored, isLocked, options.Entropy)
+        { Clock = new(options) };
     }
+
+    public static bool Exists(string path) => File.Exists(Path.Combine(path, FileName));
+
+    /// <summary>Needs no passphrase.</summary>
+    public static bool IsLockedAt(string path) => ReadFile(path).IsLocked;
+
+    /// <summary>Stores the key under another passphrase, or under none.</summary>
+    public void Relock(string? passphrase) => new DeviceFolder(Root, Relay, _key,
+        passphrase is null ? _key : PassphraseBox.Close(passphrase, _key, Header, _entropy), passphrase is not null,
+        _entropy)
+    { Clock = Clock }.MoveTo(Relay);
 
     /// <summary>Creates a folder durably, and for its owner only.</summary>
     public static void CreateDirectory(string path)
@@ -93,7 +100,7 @@ sealed class DeviceFolder
         if (Directory.Exists(path))
             Directory.Delete(path, recursive: true);
         CreateDirectory(path);
-        return new(path, Relay, _entropy(KeyBytes), [], isLocked: false, _entropy);
+        return new(path, Relay, _entropy(KeyBytes), [], isLocked: false, _entropy) { Clock = Clock };
     }
 
     /// <summary>Stores another URL of the relay.</summary>
@@ -119,6 +126,17 @@ sealed class DeviceFolder
     public byte[] Unwrap(string file, ReadOnlySpan<byte> box)
         => Seal.Unwrap(_key, box, PlaceOf(file)) ?? throw Damaged(file);
 
+    static (string Url, bool IsLocked, byte[] StoredKey) ReadFile(string path)
+    {
+        var file = Path.Combine(path, FileName);
+        var bytes = File.Exists(file) ? File.ReadAllBytes(file) : [];
+        if (!bytes.AsSpan().StartsWith(Header) || Checksum.Of(bytes) != 0)
+            throw Damaged(file);
+        var reader = new CanonicalReader(bytes.AsSpan()[Header.Length..^sizeof(uint)]);
+        var fields = (reader.Text(UrlBytesMax), reader.Flag(), reader.Bytes(BoxBytesMax).ToArray());
+        return reader.Complete ? fields : throw Damaged(file);
+    }
+
     /// <summary>Null if that setup had another passphrase, or none.</summary>
     static byte[]? KeyOfEarlierSetup(string path, PrivateOptions options)
     {
@@ -139,7 +157,7 @@ sealed class DeviceFolder
             ?? throw new PrivateException(PrivateError.Locked,
                 spellings.Length == 0 ? $"{path} is locked, and no passphrase was given"
                     : $"wrong passphrase for {path}",
-                "give the passphrase that the folder was created with");
+                "give the passphrase that the folder was locked with");
     }
 
     byte[] PlaceOf(string file) => Encoding.UTF8.GetBytes(Path.GetRelativePath(Root, file).Replace('\\', '/'));

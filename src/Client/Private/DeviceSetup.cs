@@ -15,8 +15,7 @@ static class DeviceSetup
     public static bool IsSetUp(string path)
         => File.Exists(Path.Combine(path, Ready)) || Directory.Exists(Path.Combine(path, DeviceFolder.Spaces));
 
-    public static SpaceFolder FolderOf(DeviceFolder device, PrivateOptions options)
-        => new(device, Path.Combine(device.Root, Personal), options.Time);
+    public static SpaceFolder FolderOf(DeviceFolder device) => new(device, Path.Combine(device.Root, Personal));
 
     /// <param name="obtain">Returns the first state of the personal space.</param>
     /// <returns>The folder, and whether this call has set it up.</returns>
@@ -29,7 +28,7 @@ static class DeviceSetup
             return (DeviceFolder.Open(path, options), false);
         var device = DeviceFolder.Create(path, relay, options);
         var start = await obtain(device);
-        using var space = new Space(start.Id, device, FolderOf(device, options), null, options);
+        using var space = new Space(start.Id, device, FolderOf(device), null, options);
         await Newcomer.ReadAsync(space, start, isPersonal: true, cancel);
         AtomicFile.Replace(Path.Combine(path, Ready), [], isSecret: false);
         return (device, true);
@@ -49,7 +48,7 @@ static class DeviceSetup
         var scratch = device.Scratch("recovering");
         try
         {
-            using var space = new Space(words.Id, scratch, FolderOf(scratch, options), null, options);
+            using var space = new Space(words.Id, scratch, FolderOf(scratch), null, options);
             await Newcomer.ReadAsync(space, words, isPersonal: true, cancel);
             using var visit = await space.VisitAsync(cancel);
             name = Newcomer.FreeName(

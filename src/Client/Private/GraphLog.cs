@@ -1,5 +1,6 @@
 using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Spaces.Graphs;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Sparql;
@@ -72,7 +73,10 @@ sealed class GraphLog(Space space) : IDisposable
             if (position is null)
                 return;
             Volatile.Write(ref _required, position.Value + 1);
-            await TrySnapshotAsync(static replica => replica.IsSnapshotDue, cancel);
+            // Only a snapshot frees what was deleted.
+            var frees = earlier?.Change is { Shrinks: true } last
+                && space.Usage.Bytes + last.Deleted.Bytes + Padme.BytesMin > space.Usage.BytesMax;
+            await TrySnapshotAsync(replica => replica.IsSnapshotDue || (frees && replica.CanSnapshot), cancel);
         }
         finally
         {
@@ -89,8 +93,11 @@ sealed class GraphLog(Space space) : IDisposable
                 return null;
             // Parts that are already uploaded serve again, so conflicts do not fill the space.
             if (earlier is not { } same || !same.Change.IsSameAs(change))
-                earlier = (change, Stored(RequireRoom(GraphContent.Update(space.Id, change, space.Entropy))));
-            return earlier.Value.Draft with { After = _replica.Next };
+            {
+                var update = GraphContent.Update(space.Id, change, space.Entropy);
+                earlier = (change, Stored(RequireRoom(update, change.Shrinks)));
+            }
+            return earlier.Value.Draft with { After = _replica.Next, IsRepair = change.Shrinks };
         }
     }
 
@@ -146,13 +153,14 @@ sealed class GraphLog(Space space) : IDisposable
     }
 
     /// <summary>The relay would take the parts, refuse their entry, and count them until they expire.</summary>
-    GraphDraft RequireRoom(GraphDraft update)
+    GraphDraft RequireRoom(GraphDraft update, bool shrinks)
     {
         var (bytes, (used, allowed)) = (update.Parts.Sum(static part => (long)part.Length), space.Usage);
-        return bytes == 0 || allowed == 0 || bytes <= allowed - used ? update
-            : throw new PrivateException(bytes > allowed ? PrivateError.TooLarge : PrivateError.Full,
+        return bytes == 0 || allowed == 0 || bytes <= ((shrinks ? 2 : 1) * allowed) - used ? update
+            : throw new PrivateException(bytes > allowed && !shrinks ? PrivateError.TooLarge : PrivateError.Full,
                 $"this update is too large: it takes {bytes} bytes, and {space.Title} has used {used} of its {allowed}",
-                "add less, delete statements first, or ask the relay's operator for a larger --space-size");
+                (shrinks ? "delete less at once" : "add less, delete statements first")
+                + ", or ask the relay's operator for a larger --space-size");
     }
 
     SpaceDraft Stored(GraphDraft draft)

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Spaces;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Client.Private;
 
@@ -11,12 +10,12 @@ static class Newcomer
     public static async Task<SpaceState> CreateAsync(
         DeviceFolder device, SpaceSettings settings, string creator, PrivateOptions options, CancellationToken cancel)
     {
-        var now = new Instant(options.Time.GetUtcNow().UtcTicks);
+        var now = device.Clock.Now.Latest;
         var (entry, start) = SpaceWriter.Create(settings, SpaceErrors.RequireName(creator), now, options.Entropy);
-        using var relay = new RelayClient(device.Relay, start.Id, options);
+        using var relay = new RelayClient(device.Relay, device.Clock, start.Id, options);
         try
         {
-            await relay.AppendAsync(entry, null, cancel);
+            await relay.AppendAsync(entry, null, isRepair: false, cancel);
         }
         catch (PrivateException e) when (e.RelayCode == RelayCodes.Denied)
         {
@@ -34,7 +33,7 @@ static class Newcomer
     public static async Task<SpaceState> ClaimAsync(
         DeviceFolder device, WelcomeSecret secret, PrivateOptions options, CancellationToken cancel)
     {
-        using var relay = new RelayClient(device.Relay, default, options);
+        using var relay = new RelayClient(device.Relay, device.Clock, default, options);
         try
         {
             return secret.Open(await relay.ClaimAsync(secret.Name, device.ClaimOf(secret.Name), cancel))

@@ -73,7 +73,7 @@ sealed class PersonalSpace(Space space)
         await SyncAsync(cancel);
         await space.ChangeAsync(async author =>
         {
-            isFound = await author.RemoveAsync(one => one.Name == name, cancel);
+            isFound = await author.RemoveAsync(name, cancel) is not null;
             await StoreWordsAsync(author, cancel);
         }, cancel);
         return isFound;

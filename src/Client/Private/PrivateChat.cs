@@ -24,7 +24,7 @@ public sealed record ChatOptions
 /// <summary>A message of a private chat.</summary>
 /// <param name="Position">Its position in the log, which is the same for all members.</param>
 /// <param name="From">The name of the member who signed it.</param>
-/// <param name="Time">That member's clock.</param>
+/// <param name="Time">That member's clock, or the relay's if that was later.</param>
 /// <param name="Text">Null for a message of bytes.</param>
 /// <param name="Bytes">The bytes, or the text in UTF-8.</param>
 public sealed record PrivateMessage(
@@ -136,14 +136,15 @@ public sealed class PrivateChat : PrivateSpace
                 $"the message has {content.Length} bytes, but may have {SpaceLimits.MessageBytesMax}",
                 "send it in parts");
 
+    bool IsHidden(SpaceItem item) => Keep is { } keep && Space.Clock.Now is var now
+        && (now.Hides(item.Time.ToInstant(), item.Received.ToInstant(), keep)
+            || (item.Position < Space.Progress.Floor && item.HasExpired(now, keep) is null));
+
     /// <summary>Null for an entry that has expired, or that this version does not understand.</summary>
     PrivateMessage? MessageOf(SpaceItem item)
     {
-        if (item.Kind == ItemKind.Gap || item.Position < Space.Progress.Floor
-            || Space.Time.GetUtcNow() - item.Received > Keep)
-        {
+        if (item is { Kind: ItemKind.Gap } or { Kind: ItemKind.Data, Type: ContentType.Trim } || IsHidden(item))
             return null;
-        }
         var isText = item.Kind == ItemKind.Epoch || (item.Type == ContentType.Text && Utf8.IsValid(item.Content));
         if ((isText || item.Type == ContentType.Bytes) && item.Content.Length <= SpaceLimits.MessageBytesMax)
         {

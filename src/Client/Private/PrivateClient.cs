@@ -145,8 +145,7 @@ public sealed class PrivateClient : IAsyncDisposable
     /// <param name="page">The page of a web app that opens the link.</param>
     public async Task<string> AddDeviceAsync(string name, Uri? page = null, CancellationToken cancel = default)
     {
-        name = SpaceErrors.RequireName(name);
-        return name != PersonalSpace.Words
+        return SpaceErrors.RequireName(name) != PersonalSpace.Words
             ? await InviteAsync(_personal.Space, name, isAdmin: true, WelcomePurpose.Device, page, cancel)
             : throw SpaceErrors.Of(_personal.Space, ChangeRefusal.NameTaken);
     }
@@ -154,12 +153,12 @@ public sealed class PrivateClient : IAsyncDisposable
     /// <summary>Removes a device, and replaces the user's keys in all spaces except forgetful chats.</summary>
     public async Task RemoveDeviceAsync(string name, CancellationToken cancel = default)
     {
-        var isFound = await _personal.RemoveDeviceAsync(name.Trim(), cancel);
+        var isFound = await _personal.RemoveDeviceAsync(name, cancel);
         await ReplaceExposedKeysAsync(cancel);
         if (!isFound)
         {
-            throw new PrivateException(
-                PrivateError.NotFound, $"you have no device '{name}'", "`quil private device ls` lists them");
+            throw new PrivateException(PrivateError.NotFound, $"you have no device '{name}'",
+                "give the exact name or the fingerprint, which `quil private device ls` lists");
         }
     }
 
@@ -217,7 +216,7 @@ public sealed class PrivateClient : IAsyncDisposable
     }
 
     internal async Task<T> GetAsync<T>(string name, CancellationToken cancel) where T : PrivateSpace
-        => As<T>(await OpenAsync(await NamedAsync(name, cancel), cancel));
+        => As<T>(await OpenAsync(await NamedAsync(name, isExact: false, cancel), cancel));
 
     /// <summary>Like <see cref="GetAsync{T}"/>, but a removed device also gets what it has read.</summary>
     internal async Task<T> GetCopyAsync<T>(string name, CancellationToken cancel) where T : PrivateSpace
@@ -229,7 +228,7 @@ public sealed class PrivateClient : IAsyncDisposable
         catch (PrivateException e) when (e.Error == PrivateError.Removed)
         {
             await _personal.CatchUpAsync(cancel);
-            if ((await _catalog.ListAsync(cancel)).Find(one => one.Label == name.Trim()) is not { } space
+            if (Find(await _catalog.ListAsync(cancel), name, isExact: false) is not { } space
                 || (await _catalog.OpenAsync(space, cancel)).State.Settings is null)
             {
                 throw;
@@ -254,10 +253,11 @@ public sealed class PrivateClient : IAsyncDisposable
         return graph;
     }
 
-    /// <summary>Unlike <see cref="GetAsync{T}"/>, this also finds a space that the device cannot read.</summary>
+    /// <summary>Unlike <see cref="GetAsync{T}"/>, this also finds a space that the device cannot read. It is for
+    /// erasing, so it needs the exact name.</summary>
     internal async Task<Space> FindAsync(string name, CancellationToken cancel)
     {
-        var space = await NamedAsync(name, cancel);
+        var space = await NamedAsync(name, isExact: true, cancel);
         await _catalog.OpenAsync(space, cancel);
         return space;
     }
@@ -340,7 +340,7 @@ public sealed class PrivateClient : IAsyncDisposable
 
     static async Task<PrivateClient> StartAsync(DeviceFolder device, PrivateOptions options, CancellationToken cancel)
     {
-        var folder = DeviceSetup.FolderOf(device, options);
+        var folder = DeviceSetup.FolderOf(device);
         using var held = await folder.LockAsync(cancel);
         var stored = folder.Load() ?? throw DeviceFolder.Damaged(device.Root);
         return new(device, new PersonalSpace(new Space(stored.State.Id, device, folder, null, options)), options);
@@ -392,12 +392,17 @@ public sealed class PrivateClient : IAsyncDisposable
     }
 
     /// <summary>It leaves an outage to the space's own next request, so that the user is told once.</summary>
-    async Task<Space> NamedAsync(string name, CancellationToken cancel)
+    async Task<Space> NamedAsync(string name, bool isExact, CancellationToken cancel)
     {
         var (spaces, outage) = await SpacesOrOutageAsync(cancel);
-        return spaces.Find(one => one.Label == name.Trim()) ?? throw outage ?? new PrivateException(
-            PrivateError.NotFound, $"you have no space '{name}'", "`quil private ls` lists your spaces");
+        return Find(spaces, name, isExact) ?? throw outage ?? new PrivateException(PrivateError.NotFound,
+            $"you have no space '{name}'", "give the exact name or the id, which `quil private ls -o wide` lists");
     }
+
+    /// <summary>An id comes first, since whoever invites the user chooses the name.</summary>
+    static Space? Find(List<Space> spaces, string name, bool isExact)
+        => spaces.Find(one => one.Id.ToString() == name) ?? spaces.Find(one => one.Label == name)
+            ?? (!isExact && spaces.FindAll(one => one.Label.Trim() == name.Trim()) is [var only] ? only : null);
 
     async Task<string> RequireFreeAsync(string name, CancellationToken cancel)
     {

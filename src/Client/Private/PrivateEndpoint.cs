@@ -32,7 +32,7 @@ sealed class PrivateEndpoint(GraphLog log, Func<Exception?> failure) : ISparqlEn
         (long, long) counts = default;
         await log.ChangeAsync((quads, request) =>
         {
-            var changes = new Update(update, request).Run(quads);
+            var changes = new Update(update, request).Run(quads, Statements.RequireUsersValid);
             var change = GraphChange.Of(quads, changes.Deleted, changes.Inserted, Limits);
             counts = (changes.Inserted.Count(), change.Deleted.Count);
             return change;

@@ -28,15 +28,16 @@ public abstract class PrivateSpace
     /// <param name="page">The page of a web app that opens the link.</param>
     public Task<string> InviteAsync(
         string guest, bool isAdmin = false, Uri? page = null, CancellationToken cancel = default)
-        => Client.InviteAsync(Space, SpaceErrors.RequireName(guest), isAdmin, WelcomePurpose.Join, page, cancel);
+        => Client.InviteAsync(Space, guest, isAdmin, WelcomePurpose.Join, page, cancel);
 
     /// <summary>Removes a member or an unused invitation. That member can read and write nothing later.</summary>
+    /// <param name="member">Its name or its fingerprint.</param>
     public Task RemoveAsync(string member, CancellationToken cancel = default) => Space.ChangeAsync(async author =>
     {
-        if (!await author.RemoveAsync(one => one.Name == member.Trim(), cancel))
+        if (await author.RemoveAsync(member, cancel) is null)
         {
             throw new PrivateException(PrivateError.NotFound, $"{Space.Title} has no member '{member}'",
-                "`quil private who NAME` lists the members");
+                "give the exact name or the fingerprint, which `quil private who NAME` lists");
         }
     }, cancel);
 

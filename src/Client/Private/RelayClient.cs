@@ -6,7 +6,7 @@ namespace QuilActors.Client.Private;
 
 /// <summary>The requests of one space to its relay. All of them can be repeated, which it does after a failure.
 /// A refusal is a <see cref="PrivateException"/> with the relay's code.</summary>
-sealed class RelayClient(Uri relay, SpaceId id, PrivateOptions options) : IDisposable
+sealed class RelayClient(Uri relay, DeviceClock clock, SpaceId id, PrivateOptions options) : IDisposable
 {
     const int AttemptsMax = 6, RefusalBytesMax = 4_096, SlowestBytesPerSecond = 8_192;
 
@@ -33,11 +33,13 @@ sealed class RelayClient(Uri relay, SpaceId id, PrivateOptions options) : IDispo
     }
 
     /// <param name="onDoubt">Called after each attempt that may have stored the entry.</param>
-    public async Task AppendAsync(SpaceEntry entry, Action? onDoubt, CancellationToken cancel)
+    /// <param name="isRepair">Whether a full space should take it.</param>
+    public async Task AppendAsync(SpaceEntry entry, Action? onDoubt, bool isRepair, CancellationToken cancel)
     {
-        var grant = entry.Position == 0 && options.Grant is { } ask
-            ? $"?grant={Uri.EscapeDataString((await ask($"{id}/0", cancel)).OriginalString)}" : "";
-        await CallAsync(new(HttpMethod.Post, $"{id}{grant}", entry.Bytes) { OnDoubt = onDoubt }, cancel);
+        var query = entry.Position == 0 && options.Grant is { } ask
+            ? $"?grant={Uri.EscapeDataString((await ask($"{id}/0", cancel)).OriginalString)}"
+            : isRepair ? "?repair=true" : "";
+        await CallAsync(new(HttpMethod.Post, $"{id}{query}", entry.Bytes) { OnDoubt = onDoubt }, cancel);
     }
 
     public Task DeleteAsync(SpaceState state, CancellationToken cancel) => CallAsync(
@@ -100,6 +102,8 @@ sealed class RelayClient(Uri relay, SpaceId id, PrivateOptions options) : IDispo
         {
             using var response = await _http.SendAsync(request, silence.Token);
             var isSuccess = (int)response.StatusCode is 200 or 204;
+            if (isSuccess && response.Headers.Date is { } date)
+                clock.Hear(date);
             var body = await ReadBodyAsync(response, isSuccess ? SpaceLimits.PageBytesMax : RefusalBytesMax, silence);
             var retryAfter = response.Headers.RetryAfter?.Delta;
             return (body, isSuccess ? null : RefusalOf((int)response.StatusCode, body, retryAfter), retryAfter);

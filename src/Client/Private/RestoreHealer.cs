@@ -24,7 +24,7 @@ static class RestoreHealer
                     if (space.Folder.ReadPart(hash) is { } part)
                         await space.Relay.StorePartAsync(new EpochKeys([], [], writer), hash, part, cancel);
                 }
-                await space.Relay.AppendAsync(entry, null, cancel);
+                await space.Relay.AppendAsync(entry, null, isRepair: true, cancel);
             }
             catch (PrivateException e) when (e.RelayCode is RelayCodes.Conflict or RelayCodes.StaleKey)
             {

@@ -18,7 +18,8 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
     public string Label { get; set; } = "";
 
     /// <summary>How messages name it.</summary>
-    public string Title => personal is null ? "your personal space" : Label == "" ? "the space" : $"'{Label}'";
+    public string Title
+        => personal is null ? "your personal space" : Label == "" ? "the space" : $"'{SpaceNames.Show(Label)}'";
 
     /// <summary>Null until the device has read the first entry.</summary>
     public SpaceSettings? Settings { get; private set; }
@@ -31,13 +32,15 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
 
     public TimeProvider Time => options.Time;
 
+    public DeviceClock Clock => device.Clock;
+
     public Entropy Entropy => options.Entropy;
 
     public SpaceFolder Folder => folder;
 
     public PersonalSpace? Personal => personal;
 
-    public RelayClient Relay { get; } = new(device.Relay, id, options);
+    public RelayClient Relay { get; } = new(device.Relay, device.Clock, id, options);
 
     public void Notice(string text) => options.OnNotice?.Invoke(text);
 
@@ -71,7 +74,9 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
     public async Task SyncAsync(CancellationToken cancel)
     {
         using var visit = await VisitAsync(cancel);
-        await new SpaceAuthor(this, visit).SyncAsync(null, cancel);
+        var author = new SpaceAuthor(this, visit);
+        await author.SyncAsync(null, cancel);
+        await author.TrimAsync(cancel);
     }
 
     /// <summary>Returns once the device has read the entry at this position. It outlasts outages of the relay.
@@ -88,8 +93,10 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
             {
                 var page = stored.HasEnded ? null : await Relay.ReadAsync(from, SpaceLimits.WaitMax, cancel);
                 using var visit = await VisitAsync(cancel);
+                var author = new SpaceAuthor(this, visit);
                 if (visit.State.Next == from)
-                    await new SpaceAuthor(this, visit).SyncAsync(page, cancel);
+                    await author.SyncAsync(page, cancel);
+                await author.TrimAsync(cancel);
                 failures = 0;
             }
             catch (PrivateException e) when (e.Error is PrivateError.Unavailable or PrivateError.Limited)
@@ -106,7 +113,7 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
     }
 
     /// <summary>The cached entries from a position on, without a request. Where they are gone, and at the start of a
-    /// trimmed log, a gap says where reading goes on.</summary>
+    /// trimmed graph, a gap says where reading goes on.</summary>
     public async IAsyncEnumerable<SpaceItem> ReadAsync(long from, [EnumeratorCancellation] CancellationToken cancel)
     {
         for (var isAtEnd = false; !isAtEnd;)
@@ -115,7 +122,8 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
             using (var visit = await VisitAsync(cancel))
             {
                 var stored = visit.Stored;
-                var start = Math.Max(stored.HistoryStart, stored.State.Floor);
+                // The floor of a chat rests on another device's clock.
+                var start = Math.Max(stored.HistoryStart, Settings?.Use == SpaceUse.Chat ? 0 : stored.State.Floor);
                 items = from < (from == 0 ? start : stored.HistoryStart)
                     ? [SpaceItem.GapUpTo(start)] : folder.ReadSegment(stored, from);
                 from = items is [.., var last] ? last.Next : long.MaxValue;

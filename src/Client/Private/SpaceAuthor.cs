@@ -9,7 +9,7 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
 {
     public SpaceState State => visit.State;
 
-    Instant Now => new(space.Time.GetUtcNow().UtcTicks);
+    TwoClocks Now => space.Clock.Now;
 
     /// <summary>Null unless the user's other devices share this member.</summary>
     PersonalSpace? SharedThrough => visit.Stored.RecordedAt is null ? null : space.Personal;
@@ -25,6 +25,24 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
         if (State.Me?.Standing == Standing.Invited || await ExposureAsync(cancel) == Exposure.ToFormerDevice)
             await ChangeAsync(static _ => null, cancel);
         await DeleteWelcomesAsync(cancel);
+    }
+
+    /// <summary>Lets the relay delete a chat's messages once all have expired, since nobody may ever write again. The
+    /// next synchronization repeats an attempt that has failed.</summary>
+    public async Task TrimAsync(CancellationToken cancel)
+    {
+        visit.Save(visit.Stored);
+        if (visit.Stored.HasEnded || visit.Stored.DataEnd <= State.Floor || FloorOfChat() < visit.Stored.DataEnd)
+            return;
+        try
+        {
+            await PrepareAsync(hasJustRead: true, cancel);
+            await AppendAsync(new SpaceDraft(ContentType.Trim, []) { Floor = FloorOfChat() }, cancel);
+        }
+        catch (PrivateException e)
+        {
+            space.Notice($"the relay still has the expired messages of {space.Title}: {e.Message}");
+        }
     }
 
     public async Task PrepareAsync(bool hasJustRead, CancellationToken cancel)
@@ -79,16 +97,29 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
 
     /// <summary>Adds an invited member, stores its welcome, and forgets its seed.</summary>
     public async Task<WelcomeSecret> InviteAsync(
-        string name, bool isAdmin, WelcomePurpose purpose, CancellationToken cancel)
+        string typed, bool isAdmin, WelcomePurpose purpose, CancellationToken cancel)
     {
+        // Another spelling may mean another person, whose link must not be cancelled.
+        var name = SpaceErrors.RequireName(typed);
+        if (name != typed && State.Members.Any(one => one.Name == name))
+            throw SpaceErrors.Of(space, ChangeRefusal.NameTaken);
         var secret = WelcomeSecret.Create(purpose, space.Entropy);
         var guest = await AddAsync(name, Standing.Invited, isAdmin, secret, cancel);
         await StoreWelcomeAsync(secret.Name, secret.Close(guest, space.Entropy), isPermanent: false, cancel);
         return secret;
     }
 
-    /// <returns>Whether a member matched.</returns>
-    public async Task<bool> RemoveAsync(Func<SpaceMember, bool> matches, CancellationToken cancel)
+    /// <summary>Removes the member that a user means by a name or a fingerprint.</summary>
+    /// <returns>Its name; null if there is none.</returns>
+    public async Task<string?> RemoveAsync(string typed, CancellationToken cancel)
+    {
+        var member = SpaceNames.Find(
+            State.Members, typed, () => space.Folder.History(visit.Stored, 0).Any(item => item.Author == typed));
+        await RemoveAsync(one => one.Number == member?.Number, cancel);
+        return member?.Name;
+    }
+
+    public async Task RemoveAsync(Func<SpaceMember, bool> matches, CancellationToken cancel)
     {
         var numbers = State.Members.Where(matches).Select(static one => one.Number).ToList();
         foreach (var number in numbers)
@@ -97,7 +128,6 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
                 state => state.Member(number) is { } one && matches(one) ? new EpochChange.Remove(number) : null,
                 cancel);
         }
-        return numbers.Count > 0;
     }
 
     public async Task HealAsync(CancellationToken cancel)
@@ -138,7 +168,7 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
     }
 
     /// <summary>Tries the first change that is due. Returns false if there is none.</summary>
-    async Task<bool> DoDutyAsync(Instant now, CancellationToken cancel)
+    async Task<bool> DoDutyAsync(TwoClocks now, CancellationToken cancel)
     {
         var duty = await ExposureAsync(cancel) != Exposure.None ? new Duty.ReplaceKeys()
             : SpaceWriter.NextDuty(State, now);
@@ -168,7 +198,7 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
     {
         if (SpaceWriter.Refusal(State, change) is { } refusal)
             throw SpaceErrors.Of(space, refusal);
-        if (!await visit.WriteAsync(SpaceWriter.Change(State, change, Now, space.Entropy), null, cancel))
+        if (!await visit.WriteAsync(SpaceWriter.Change(State, change, Now.Latest, space.Entropy), null, cancel))
             return null;
         await DeleteWelcomesAsync(cancel);
         return visit.AfterOwnEntry;
@@ -191,7 +221,8 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
         try
         {
             await visit.SendPendingAsync(cancel);
-            if (visit.Stored.Draft is { } draft && await AppendAsync(draft, cancel) is null)
+            if (visit.Stored.Draft is { } draft && await AppendAsync(draft, cancel) is null
+                && draft.Type != ContentType.Trim)
                 space.Notice($"an interrupted update of {space.Title} was dropped, because another came first");
         }
         catch (PrivateException e) when (e.Error is PrivateError.Full or PrivateError.TooLarge or PrivateError.Damaged
@@ -203,15 +234,6 @@ sealed class SpaceAuthor(Space space, SpaceVisit visit)
             visit.Save(visit.Stored with { Pending = null, Draft = null });
     }
 
-    /// <summary>The position after the messages that are older than the chat's keep; 0 in other spaces.</summary>
-    long FloorOfChat()
-    {
-        if (State.Settings is not { Keep.Ticks: > 0 } settings)
-            return 0;
-        var oldest = space.Time.GetUtcNow() - settings.Keep;
-        var start = Math.Max(visit.Stored.HistoryStart, State.Floor);
-        // A message that is dated in the future must not hold up the others.
-        return space.Folder.History(visit.Stored, start).TakeWhile(item => item.Time < oldest || item.Received < oldest)
-            .LastOrDefault()?.Next ?? start;
-    }
+    /// <summary>The position after a chat's expired entries; 0 in other spaces.</summary>
+    long FloorOfChat() => space.Folder.ExpiredEnd(visit.Stored, State.Floor);
 }

@@ -92,7 +92,8 @@ sealed class SpaceCatalog(DeviceFolder device, PersonalSpace personal, PrivateOp
     async Task InstallAsync(Space space, SpaceState start, string? label, List<Space> listed, CancellationToken cancel)
     {
         var settings = await Newcomer.ReadAsync(space, start, isPersonal: false, cancel);
-        label ??= Newcomer.FreeName(settings.Name, listed.Select(static one => one.Label));
+        label ??= Newcomer.FreeName(
+            settings.Name.Trim() is [_, ..] name ? name : "space", listed.Select(static one => one.Label));
         using (var visit = await space.VisitAsync(cancel))
             visit.Save(visit.Stored with { Label = label });
         if (!settings.IsForgetful)
@@ -113,5 +114,5 @@ sealed class SpaceCatalog(DeviceFolder device, PersonalSpace personal, PrivateOp
     Space Of(SpaceId id)
         => _spaces.GetOrAdd(id, _ => new(() => new Space(id, device, FolderOf(id), personal, options))).Value;
 
-    SpaceFolder FolderOf(SpaceId id) => new(device, Path.Combine(_path, id.ToString()), options.Time);
+    SpaceFolder FolderOf(SpaceId id) => new(device, Path.Combine(_path, id.ToString()));
 }

@@ -7,7 +7,7 @@ namespace QuilActors.Client.Private;
 
 /// <summary>The files of one space on a device: its state, its history, its recent ciphertext and its parts. Only parts
 /// may be used without the lock.</summary>
-sealed class SpaceFolder(DeviceFolder device, string path, TimeProvider time)
+sealed class SpaceFolder(DeviceFolder device, string path)
 {
     /// <summary>A graph's entries outlive a snapshot, so that a reader who keeps up need not load it.</summary>
     static readonly TimeSpan KeptAfterSnapshot = TimeSpan.FromHours(1);
@@ -64,7 +64,7 @@ sealed class SpaceFolder(DeviceFolder device, string path, TimeProvider time)
     /// <summary>Writes entries to both logs. They count once the result is saved.</summary>
     public StoredSpace Append(StoredSpace stored, IReadOnlyList<(SpaceItem Item, RecentEntry Entry)> entries)
     {
-        var now = time.GetUtcNow();
+        var now = device.Clock.Stamp;
         var span = stored.State.Settings is { CanBeTrimmed: true } ? Day : TimeSpan.MaxValue;
         return stored with
         {
@@ -78,19 +78,43 @@ sealed class SpaceFolder(DeviceFolder device, string path, TimeProvider time)
     /// <summary>The same object if no segment has expired.</summary>
     public StoredSpace WithoutExpired(StoredSpace stored)
     {
-        var (now, settings) = (time.GetUtcNow(), stored.State.Settings);
+        var (now, settings) = (device.Clock.Now, stored.State.Settings);
         var keep = settings is { Keep.Ticks: > 0 } ? settings.Keep : TimeSpan.MaxValue;
-        var history = stored.History.TakeWhile(one => now - one.Touched > keep || (one.End <= stored.State.Floor
-            && (settings?.Use != SpaceUse.Graph || now - one.Touched > KeptAfterSnapshot))).Count();
+        var end = settings?.Use == SpaceUse.Graph ? stored.State.Floor
+            : stored.History is [var first, ..] && IsOlder(first, keep) != false ? ExpiredEnd(stored, 0) : 0;
+        var history = stored.History.TakeWhile(one => one.End <= end
+            && (settings?.Use != SpaceUse.Graph || IsOlder(one, KeptAfterSnapshot) != false)).Count();
         // These are the last days of use, so that a device can still heal a restore after a long absence.
-        var recent = stored.Recent.TakeWhile(one => SpaceLimits.KeptForRestores
-            < (now - one.Touched > keep ? now : stored.Recent[^1].Touched) - one.Touched).Count();
+        var recent = TwoClocks.CountExpired(stored.Recent.Select(one => IsOlder(one, SpaceLimits.KeptForRestores)
+            is not true and var verdict ? verdict
+            : IsOlder(one, keep) == true || stored.Recent[^1].Touched - one.Touched > SpaceLimits.KeptForRestores));
         return history + recent == 0 ? stored : stored with
         {
             History = stored.History.RemoveRange(0, history),
             HistoryStart = Math.Max(stored.HistoryStart, history == 0 ? 0 : stored.History[history - 1].End),
             Recent = stored.Recent.RemoveRange(0, recent),
         };
+
+        bool? IsOlder(Segment one, TimeSpan age)
+            => now.HasExpired(one.Touched.ToInstant(), one.Touched.ToInstant(), age);
+    }
+
+    /// <summary>The position after the entries of a chat that have expired by both clocks, from a position on.
+    /// </summary>
+    public long ExpiredEnd(StoredSpace stored, long from)
+    {
+        if (stored.State.Settings is not { Keep.Ticks: > 0 } settings)
+            return 0;
+        var (now, end) = (device.Clock.Now, Math.Max(stored.HistoryStart, from));
+        foreach (var item in History(stored, end))
+        {
+            // An entry without a usable date expires with a later one, or with the floor.
+            var hasExpired = item.HasExpired(now, settings.Keep);
+            if (hasExpired == false)
+                break;
+            end = hasExpired ?? item.Position < stored.State.Floor ? item.Next : end;
+        }
+        return end;
     }
 
     /// <summary>The items from a position to the end of their segment; none at the end of the history.</summary>
@@ -135,7 +159,7 @@ sealed class SpaceFolder(DeviceFolder device, string path, TimeProvider time)
         DeviceFolder.CreateDirectory(_parts);
         var own = Path.Combine(_parts, Path.GetRandomFileName());
         AtomicFile.Replace(own, part, isSecret: true);
-        File.SetLastWriteTimeUtc(own, time.GetUtcNow().UtcDateTime);
+        File.SetLastWriteTimeUtc(own, device.Clock.Stamp.UtcDateTime);
         File.Move(own, FileOf(hash), overwrite: true);
     }
 
@@ -143,8 +167,9 @@ sealed class SpaceFolder(DeviceFolder device, string path, TimeProvider time)
     {
         if (!Directory.Exists(_parts))
             return;
-        var oldest = (time.GetUtcNow() - SpaceLimits.KeptForRestores).UtcDateTime;
-        var old = Directory.GetFiles(_parts).Where(file => File.GetLastWriteTimeUtc(file) < oldest).ToList();
+        var oldest = device.Clock.Now.Earliest - SpaceLimits.KeptForRestores;
+        var old = Directory.GetFiles(_parts)
+            .Where(file => File.GetLastWriteTimeUtc(file).Ticks < oldest.Ticks).ToList();
         if (old.Count == 0)
             return;
         var named = History(stored, stored.State.Floor).SelectMany(static item => item.Parts);

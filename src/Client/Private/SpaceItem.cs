@@ -33,6 +33,10 @@ sealed record SpaceItem(
 
     public long Next => Position + 1;
 
+    /// <inheritdoc cref="TwoClocks.HasExpired"/>
+    public bool? HasExpired(TwoClocks now, TimeSpan keep)
+        => now.HasExpired(Time.ToInstant(), Received.ToInstant(), keep);
+
     public static SpaceItem GapUpTo(long floor) => new(ItemKind.Gap, floor - 1, floor, "", default, 0, [], []);
 
     public static SpaceItem Of(OpenedEntry entry, int bytes, DateTimeOffset now)
@@ -61,11 +65,12 @@ sealed record SpaceItem(
         writer.U8((byte)Exposure);
     });
 
-    static string Describe(OpenedEntry entry) => entry.Author.Name + entry.Change switch
+    static string Describe(OpenedEntry entry) => SpaceNames.Show(entry.Author.Name) + entry.Change switch
     {
         EpochChange.Create => " created the space",
-        EpochChange.Add add => $" invited {add.Name}{(add.IsAdmin ? " as an admin" : "")}",
-        EpochChange.Remove => $" removed {string.Join(", ", entry.Departed.Select(static one => one.Name))}",
+        EpochChange.Add add => $" invited {SpaceNames.Show(add.Name)}{(add.IsAdmin ? " as an admin" : "")}",
+        EpochChange.Remove
+            => $" removed {string.Join(", ", entry.Departed.Select(static one => SpaceNames.Show(one.Name)))}",
         EpochChange.Replace => entry.Author.Standing == Standing.Invited ? " joined" : " has new keys",
         EpochChange.Leave => " left",
         _ => " renewed the keys",
@@ -83,6 +88,9 @@ sealed record SpaceDraft(ContentType Type, byte[] Content)
 
     /// <summary>The hashes of parts in the device's cache.</summary>
     public IReadOnlyList<Bytes32> Parts { get; init; } = [];
+
+    /// <summary>Whether a full space should take it. This is not stored.</summary>
+    public bool IsRepair { get; init; }
 }
 
 /// <param name="Next">The position after the last entry that the device has read.</param>

@@ -20,6 +20,9 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
     /// <summary>Whether any request can have stored the pending entry without saying so.</summary>
     bool _isInDoubt = true;
 
+    /// <summary>Whether a data entry has been read since the state was last saved.</summary>
+    bool _hasUnshownData;
+
     enum Outcome { Stored, Displaced, Unknown }
 
     public StoredSpace Stored { get; private set; } = saved;
@@ -34,7 +37,7 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
         stored = space.Folder.WithoutExpired(stored);
         if (!ReferenceEquals(stored, _saved))
             space.Folder.Save(stored, _saved);
-        Stored = _saved = stored;
+        (Stored, _saved, _hasUnshownData) = (stored, stored, false);
         space.Saw(stored);
     }
 
@@ -117,7 +120,7 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
         {
             try
             {
-                await space.Relay.AppendAsync(entry, () => _isInDoubt = true, cancel);
+                await space.Relay.AppendAsync(entry, () => _isInDoubt = true, Stored.Draft?.IsRepair ?? false, cancel);
             }
             catch (PrivateException e) when (attempt <= RepeatsMax && e.RelayCode == RelayCodes.MissingPart)
             {
@@ -200,12 +203,17 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
                 Keep(entry, bytes);
                 if (Stored.Pending is { } pending && entry.Position >= pending.Position)
                     Resolve(pending, entry, state);
+                DropDraftIfSent(entry);
+                var isData = entry is { Change: null, Type: not ContentType.Trim };
+                // A chat keeps what it has shown, until its own clocks agree with the floor.
+                var keepsHistory = State.Settings?.Use == SpaceUse.Chat && State.Next > State.Self && !_hasUnshownData;
                 Stored = Stored with
                 {
                     State = state,
-                    DataEnd = entry.Change is null ? state.Next : entry.FollowsGap ? entry.Position : Stored.DataEnd,
-                    HistoryStart = entry.FollowsGap ? entry.Position : Stored.HistoryStart,
+                    DataEnd = isData ? state.Next : entry.FollowsGap ? entry.Position : Stored.DataEnd,
+                    HistoryStart = entry.FollowsGap && !keepsHistory ? entry.Position : Stored.HistoryStart,
                 };
+                _hasUnshownData |= isData;
                 return null;
             case ReadResult.Ended(var entry):
                 if (State.IsSettled)
@@ -222,7 +230,7 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
     }
 
     void Keep(OpenedEntry entry, byte[] bytes) => _unwritten.Add((
-        SpaceItem.Of(entry, bytes.Length, space.Time.GetUtcNow()),
+        SpaceItem.Of(entry, bytes.Length, space.Clock.Stamp),
         new RecentEntry(SpaceEntry.Decode(bytes)!, entry.Header.Parts.Count > 0 ? State.Keys.Writer : [])));
 
     /// <summary>Decides the pending entry by the first entry at or after its position.</summary>
@@ -245,9 +253,22 @@ sealed class SpaceVisit(Space space, StoredSpace saved, IDisposable held) : IDis
         static Bytes32 WelcomeOf(SpaceMember member) => member.Welcome;
     }
 
+    /// <summary>A folder that was restored from a backup may hold a draft that it has since sent.</summary>
+    void DropDraftIfSent(OpenedEntry entry)
+    {
+        if (Stored.Draft is not { After: null, Floor: null } draft || Stored.Pending?.Header.Kind == EntryKind.Data)
+            return;
+        var isSent = entry.Author.Number == State.Self && entry.Type == draft.Type
+            && entry.Content.SequenceEqual(draft.Content);
+        if (isSent || entry.FollowsGap)
+            Stored = Stored with { Draft = null };
+        if (!isSent && entry.FollowsGap)
+            space.Notice(SpaceErrors.TrimmedInDoubt(space, entry.Position - 1).Message);
+    }
+
     void Rollback()
     {
-        Stored = _saved;
+        (Stored, _hasUnshownData) = (_saved, false);
         _unwritten.Clear();
     }
 }

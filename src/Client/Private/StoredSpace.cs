@@ -20,7 +20,7 @@ sealed record StoredSpace(string Label, SpaceState State)
     /// <summary>The relay has lost entries, and so perhaps the welcome of the recovery words.</summary>
     public bool WasRestored { get; init; }
 
-    /// <summary>No data entry is at this position or a later one.</summary>
+    /// <summary>No data entry is at this position or a later one, except those that only trim.</summary>
     public long DataEnd { get; init; }
 
     /// <summary>Entries below this position may be missing from the history.</summary>
@@ -123,6 +123,8 @@ static class StoredFields
     public static byte[] Blob(this ref CanonicalReader reader) => reader.Bytes(int.MaxValue).ToArray();
 
     public static DateTimeOffset Date(this ref CanonicalReader reader) => new(reader.I64(), TimeSpan.Zero);
+
+    public static Instant ToInstant(this DateTimeOffset time) => new(time.UtcTicks);
 
     public static void Date(this CanonicalWriter writer, DateTimeOffset time) => writer.I64(time.UtcTicks);
 

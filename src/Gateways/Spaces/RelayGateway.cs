@@ -20,7 +20,9 @@ delegate Task<string?> GrantCheck(HttpContext http, string url, string bucket, s
 
 /// <summary>The HTTP interface of private spaces, as in docs/reference/spaces.md. Its URLs are capabilities, so it
 /// writes no audit record, access log or span.</summary>
-sealed class RelayGateway(FilesClient files, GrantCheck checkGrant, GatewayMetrics metrics, TimeProvider time)
+/// <param name="networkTime">Devices compare it with their own clocks before they delete anything.</param>
+sealed class RelayGateway(
+    FilesClient files, GrantCheck checkGrant, GatewayMetrics metrics, TimeProvider time, Func<Instant> networkTime)
 {
     readonly AddressLimits _limits = new();
 
@@ -46,7 +48,12 @@ sealed class RelayGateway(FilesClient files, GrantCheck checkGrant, GatewayMetri
     {
         var started = time.GetTimestamp();
         var headers = http.Response.Headers;
-        (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders) = ("*", "Retry-After");
+        (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders) = ("*", "Date, Retry-After");
+        http.Response.OnStarting(() =>
+        {
+            http.Response.GetTypedHeaders().Date = new DateTimeOffset(networkTime().Ticks, TimeSpan.Zero);
+            return Task.CompletedTask;
+        });
         // Anybody can upload a part, so no browser may run one under an app's origin.
         (headers.CacheControl, headers.XContentTypeOptions, headers.ContentSecurityPolicy) =
             ("no-store", "nosniff", "sandbox");
@@ -171,7 +178,8 @@ sealed class RelayGateway(FilesClient files, GrantCheck checkGrant, GatewayMetri
         }
         try
         {
-            await ChangeAsync(exchange, new AppendEntry(bucket, id, entry, mayCreate));
+            await ChangeAsync(
+                exchange, new AppendEntry(bucket, id, entry, mayCreate, exchange.Item("repair") == "true"));
         }
         catch (Refusal denied) when (denied.Code == RelayCodes.Denied && flaw is not null)
         {

@@ -12,6 +12,9 @@ enum ContentType : byte
     Update = 3,
     UpdateInParts = 4,
     Snapshot = 5,
+
+    /// <summary>It only raises the floor of a chat in which nobody writes.</summary>
+    Trim = 6,
     SpaceAdded = 16,
     SeedAdded = 17,
     SpaceDropped = 18,

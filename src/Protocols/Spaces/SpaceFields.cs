@@ -1,4 +1,5 @@
-using System.Text;
+using System.Buffers;
+using System.Text.Unicode;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
@@ -21,7 +22,8 @@ static class SpaceFields
     }
 
     public static bool IsName(string name)
-        => name != "" && Encoding.UTF8.GetByteCount(name) <= SpaceLimits.NameBytesMax && !name.Any(char.IsControl);
+        => name != "" && !name.Any(char.IsControl) && Utf8.FromUtf16(name, stackalloc byte[SpaceLimits.NameBytesMax],
+            out _, out _, replaceInvalidSequences: false) == OperationStatus.Done;
 
     public static long Number(this ref CanonicalReader reader, long max = NumberMax)
     {

@@ -11,6 +11,9 @@ static class SpaceLimits
     /// <summary>A chat's message, or a graph's update without parts.</summary>
     public const int MessageBytesMax = 64 << 10;
 
+    /// <summary>A line of N-Quads, with its line feed. No term has a limit of its own.</summary>
+    public const int StatementBytesMax = Hypergraph.Rdf.QuadLineReader.LineBytesMax;
+
     public const int NameBytesMax = 128;
     public const int MembersMax = 128, ForgetfulMembersMax = 32;
     public const int SeedsMax = 4_096;

@@ -8,6 +8,9 @@ sealed partial record SpaceLink(WelcomeSecret Secret, Uri Relay)
 {
     const string RelayField = "relay=";
 
+    /// <summary>It shows where the relay's URL ends, which a line break does not.</summary>
+    const string LastField = "&v=1";
+
     /// <summary>A single line break, with the quotation marks of a mail.</summary>
     [GeneratedRegex(@"[^\S\n]*\n(?:[^\S\n]|>)*(?![\s>])")]
     private static partial Regex LineBreak();
@@ -18,14 +21,15 @@ sealed partial record SpaceLink(WelcomeSecret Secret, Uri Relay)
     private static partial Regex Gap();
 
     [GeneratedRegex(@"(?<page>(?i:https?)://(?:(?!https?://)[^\s#])*)#(?<purpose>join|device)=(?<secret>[\w-]{43})"
-        + @"(?:&(?!relay=)\w+=[\w-]*)*(?:&relay=(?<relay>(?:%[\dA-Fa-f]{2}|[a-z\d.:/_~-])+)|(?!&))")]
+        + @"(?:&(?!relay=)\w+=[\w-]*)*(?:&relay=(?<relay>(?:%[\dA-Fa-f]{2}|[a-z\d.:/_~-])+)(?<end>&)?|(?!&))")]
     private static partial Regex Link();
 
     /// <summary>Finds a whole link in a text, also if a mail program has wrapped it. Null if there is none.</summary>
     public static SpaceLink? Parse(string text)
     {
-        text = LineBreak().Replace(text.Replace("&amp;", "&", StringComparison.Ordinal), "");
-        return Find(text) ?? Find(Gap().Replace(text, ""));
+        text = text.Replace("&amp;", "&", StringComparison.Ordinal);
+        var joined = LineBreak().Replace(text, "");
+        return Find(joined, mustEnd: true) ?? Find(text) ?? Find(joined) ?? Find(Gap().Replace(joined, ""));
     }
 
     /// <param name="page">The page of an app that opens the link, or null for the relay's own URL.</param>
@@ -34,12 +38,15 @@ sealed partial record SpaceLink(WelcomeSecret Secret, Uri Relay)
         var field = $"{Secret.PurposeText}={Base64Url.EncodeToString(Secret.Secret)}";
         return page is null
             ? $"{Relay.AbsoluteUri}#{field}"
-            : $"{page.GetLeftPart(UriPartial.Query)}#{field}&{RelayField}{Uri.EscapeDataString(Relay.AbsoluteUri)}";
+            : $"{page.GetLeftPart(UriPartial.Query)}#{field}&{RelayField}{Uri.EscapeDataString(Relay.AbsoluteUri)}"
+                + LastField;
     }
 
-    static SpaceLink? Find(string text)
+    static SpaceLink? Find(string text, bool mustEnd = false)
     {
         var link = Link().Match(text).Groups;
+        if (mustEnd && link["relay"].Success && !link["end"].Success)
+            return null;
         var (secret, purpose) = (link["secret"].Value, link["purpose"].Value);
         var relay = link["relay"] is { Success: true } own ? Uri.UnescapeDataString(own.Value).TrimEnd('.')
             : link["page"].Value;

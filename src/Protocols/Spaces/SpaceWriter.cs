@@ -29,18 +29,19 @@ static class SpaceWriter
     }
 
     /// <summary>The first change that is due, in the order of the reference; null if there is none.</summary>
-    public static Duty? NextDuty(SpaceState state, Instant now)
+    public static Duty? NextDuty(SpaceState state, TwoClocks now)
     {
         Invariant.Require(state is { IsSettled: true, Me: not null }, "only a settled member writes");
         var me = state.Me;
         if (me.Standing == Standing.Invited
-            || (state.Settings is { IsForgetful: true } && now - me.KeysSince >= SpaceLimits.ForgetfulKeyLife))
+            || (state.Settings is { IsForgetful: true }
+                && (now.Latest - me.KeysSince).Duration() >= SpaceLimits.ForgetfulKeyLife))
         {
             return new Duty.ReplaceKeys();
         }
         var due = state.Members.FirstOrDefault(static one => one.Standing == Standing.Left)
             ?? state.Members.FirstOrDefault(one => me.IsAdmin && one.Standing == Standing.Invited
-                && now - one.KeysSince >= SpaceLimits.InvitationLife);
+                && now.Earliest - one.KeysSince >= SpaceLimits.InvitationLife);
         return due is not null ? new Duty.Write(new EpochChange.Remove(due.Number))
             : SpaceReader.IsLastOfEpoch(state, state.Next) ? new Duty.Write(new EpochChange.Renew())
             : null;
@@ -62,7 +63,7 @@ static class SpaceWriter
     /// <param name="state">A state without a <see cref="NextDuty"/>.</param>
     /// <param name="floor">A floor to raise the present one to, if it is higher.</param>
     public static SpaceEntry Data(
-        SpaceState state, ContentType type, byte[] content, Instant now, Entropy entropy, long floor = 0,
+        SpaceState state, ContentType type, byte[] content, TwoClocks now, Entropy entropy, long floor = 0,
         IReadOnlyList<Bytes32>? parts = null)
     {
         Invariant.Require(NextDuty(state, now) is null, "no data is written for a member who has left");
@@ -72,7 +73,8 @@ static class SpaceWriter
             : floor == 0 || state.Settings is { CanBeTrimmed: true }, "the floor rises only where the space allows it");
         var header = new EntryHeader(
             EntryKind.Data, state.Next, Math.Max(floor, state.Floor), state.Previous, state.Keys.WriteKey, parts ?? []);
-        return Close(state, header, new EntryBody(state.Self, now, (byte)type, content), SeedToWrite(state),
+        var date = now.DateAfter(state.Members.Min(static one => one.KeysSince));
+        return Close(state, header, new EntryBody(state.Self, date, (byte)type, content), SeedToWrite(state),
             state.Keys.Writer, entropy);
     }
 

@@ -24,9 +24,9 @@ sealed class Prologue(string? baseIri)
         var iri = token.Kind == TokenKind.Name ? Expanded(token) : Iris.Resolve(Base, token.Text)
             ?? throw token.Fault($"<{GraphException.Excerpt(token.Text)}> is relative, and there is no base",
                 "write the whole IRI, or declare a BASE");
-        return Iris.IsValid(iri)
+        return Iris.IsWellFormed(iri) && iri.Length <= Math.Max(Iris.CharsMax, token.Text.Length)
             ? iri
-            : throw token.Fault($"this IRI has a forbidden character or more than {Iris.CharsMax} characters");
+            : throw token.Fault($"this IRI has a forbidden character, or expands beyond {Iris.CharsMax} characters");
     }
 
     string Expanded(Token name)

@@ -18,6 +18,9 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
     /// <summary>Null for unrestricted access.</summary>
     public GraphRights? Rights { get; } = (before as UserGraphs)?.Rights;
 
+    /// <summary>Refuses what the graph's storage would not take.</summary>
+    internal Action<Quad> RequireStorable { get; init; } = Statements.RequireStorable;
+
     /// <summary>Includes statements that already existed, since their original write may not have reached a
     /// majority.</summary>
     public IEnumerable<Quad> Inserted => AsStored(_inserted.Quads);
@@ -29,7 +32,7 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
     public void Insert(Quad quad)
     {
         quad = quad with { Graph = Writable(quad.Graph, deletes: false) };
-        Statements.RequireStorable(quad);
+        RequireStorable(quad);
         Hold(quad);
         _inserted.Add(quad);
     }

@@ -26,9 +26,11 @@ public sealed class Update
     public bool Reads { get; }
 
     /// <exception cref="GraphException">An operation failed.</exception>
-    public Changes Run(IQuadSource source)
+    public Changes Run(IQuadSource source) => Run(source, Statements.RequireStorable);
+
+    internal Changes Run(IQuadSource source, Action<Quad> requireStorable)
     {
-        var changes = new Changes(source, _request.Budget);
+        var changes = new Changes(source, _request.Budget) { RequireStorable = requireStorable };
         foreach (var operation in _operations)
         {
             _request.Budget.CheckTime();

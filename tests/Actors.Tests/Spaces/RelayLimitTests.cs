@@ -138,5 +138,19 @@ public sealed class RelayLimitTests
             => Record.Exception(() => head = room.Admit(head, head with { }, growth, mayBeRecord)) is not Refusal);
     }
 
+    [Theory]
+    [InlineData("Ordinary", 1)]
+    [InlineData("Repair", 2)]
+    [InlineData("Replacement", 3)]
+    public void A_full_space_has_room_for_a_deletion_and_then_for_its_snapshot(string growth, int sizes)
+    {
+        var room = new RelayRoom(1 << 20, 0, null, IsDiskShort: false);
+        var most = SpaceHead.None with { DataBytes = (sizes << 20) - SpaceHead.None.UsedBytes };
+
+        room.Admit(SpaceHead.None, most, Enum.Parse<Growth>(growth));
+        Assert.Throws<Refusal>(
+            () => room.Admit(most, most with { DataBytes = most.DataBytes + 1 }, Enum.Parse<Growth>(growth)));
+    }
+
     AddressLimits.Client ClientOf(string address) => _limits.ClientOf(IPAddress.Parse(address), Start);
 }

@@ -1,10 +1,8 @@
-using System.Diagnostics;
-using System.Text.Json.Nodes;
-using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Client.Private;
 using QuilActors.Host.Tests.Ui;
 using QuilActors.Tests.Shared;
+using static QuilActors.Cli.Tests.Private.ScriptRunner;
 
 namespace QuilActors.Cli.Tests.Private;
 
@@ -20,13 +18,13 @@ public sealed class BrowserNetworkTests(RunningNetwork network)
     {
         await network.MustAsync("private", "enable", Bucket, "--quota", "100MiB", "--open");
         var relay = $"{network.Layout.Nodes[0].GatewayUrl}/{Bucket}";
-        using var browser = new Browser();
+        using var browser = Browser();
         using var hang = new CancellationTokenSource(4 * Hang.Limit);
         var cancel = hang.Token;
         await using var ann = await PrivateClient.OpenAsync(
             Path.Combine(network.Home, "browser-ann"), new Uri(relay), new() { UserName = "ann" }, cancel);
         var open = $"me = await PrivateClient.open('keys', {Json(relay)}, {{ oxigraph }});";
-        Assert.Equal("", await browser.RunAsync($"{open} return failedVectors();"));
+        Assert.Equal("", await browser.RunAsync($"{open.Replace(".open", ".create")} return failedVectors();"));
 
         // C# invites to a chat.
         var club = await ann.CreateChatAsync("club", cancel: cancel);
@@ -76,44 +74,33 @@ public sealed class BrowserNetworkTests(RunningNetwork network)
         Assert.Equal("removed", await browser.RunAsync("return club.send('locked out').catch(error => error.code);"));
     }
 
-    static string Json(string text) => JsonValue.Create(text).ToJsonString();
-
-    sealed class Browser : IDisposable
+    [ChromiumFact]
+    [Trait("speed", "slow")]
+    public async Task A_browser_asks_to_keep_its_keys_reconnects_and_notices_their_loss()
     {
-        readonly Process _node;
-        readonly Task<string> _errors;
+        await network.MustAsync("private", "enable", Bucket, "--quota", "100MiB", "--open");
+        using var browser = Browser();
+        var arguments = $"'evicted', {Json($"{network.Layout.Nodes[0].GatewayUrl}/{Bucket}")}";
 
-        public Browser()
-        {
-            string[] arguments =
-            [
-                Checkout.PathOf("tests/Cli.Tests/Private/browser.mjs"), ChromiumFactAttribute.Playwright,
-                ChromiumFactAttribute.Browser!, ScriptClientTests.Package,
-            ];
-            _node = Process.Start(new ProcessStartInfo("node", arguments)
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-            _errors = _node.StandardError.ReadToEndAsync();
-        }
-
-        /// <summary>Runs the body of a function in the page, and returns its result as text.</summary>
-        public async Task<string> RunAsync(string script)
-        {
-            await _node.StandardInput.WriteLineAsync(Json(script));
-            return await _node.StandardOutput.ReadLineAsync().WaitAsync(2 * Hang.Limit) is { } line
-                ? (string)JsonNode.Parse(line)!
-                : throw new InvalidOperationException(await _errors.WaitAsync(Hang.Limit));
-        }
-
-        public void Dispose()
-        {
-            _node.StandardInput.Close();
-            if (!_node.WaitForExit(Hang.Limit))
-                _node.Kill(entireProcessTree: true);
-            _node.Dispose();
-        }
+        Assert.Equal("1,false,1,two,not-found,false", await browser.RunAsync($$"""
+            const [connections, notices, { transaction }] = [new Set(), [], IDBDatabase.prototype];
+            IDBDatabase.prototype.transaction = function (...all) {
+              connections.add(this);
+              return transaction.apply(this, all);
+            };
+            let asked = 0;
+            navigator.storage.persist = async () => ++asked < 0;
+            const me = await PrivateClient.create({{arguments}}, { onNotice: text => notices.push(text) });
+            const club = await me.createChat('club');
+            connections.forEach(connection => connection.close());
+            await club.send('two');
+            const answers = [asked, await me.isPersistent, notices.length, (await club.read())[0].text];
+            await new Promise(resume => indexedDB.deleteDatabase('quil-private/evicted').onsuccess = resume);
+            const failure = await PrivateClient.open({{arguments}}).catch(error => error.code);
+            return [...answers, failure, await PrivateClient.exists('evicted')];
+            """));
     }
+
+    static ScriptRunner Browser() => new("browser.mjs",
+        ChromiumFactAttribute.Playwright, ChromiumFactAttribute.Browser!, ScriptClientTests.Package);
 }

@@ -64,8 +64,8 @@ public sealed class DishonestRelayTests
         var bob = await world.GuestAsync(club, "bob");
         foreach (var text in (string[])["old", "kept", "also kept", "raises the floor"])
         {
-            await club.SendAsync(text);
             world.Clock.Advance(TimeSpan.FromDays(1));
+            await club.SendAsync(text);
         }
         var floor = world.Relay.EntriesOf(club.Space.Id)[^1];
         world.Relay.Tamper = page => page.FindAll(entry => entry != floor.Bytes);

@@ -134,6 +134,22 @@ public sealed class InterruptionTests
     }
 
     [Fact]
+    public async Task A_folder_from_a_backup_does_not_send_its_message_again()
+    {
+        await using var world = new PrivateWorld(1);
+        var club = await (await world.UserAsync("ann")).CreateChatAsync("club");
+        var bob = await world.GuestAsync(club, "bob");
+        world.Relay.Fault = request => request.Entry is null ? RelayFault.None : RelayFault.LoseRequest;
+        await FailsAsync(PrivateError.OutcomeUnknown, () => bob.SendAsync("pay 100"));
+        world.Relay.Fault = null;
+        world.Copy("bob", "backup");
+        await club.SendAsync("first");
+        await bob.SyncAsync();
+
+        Assert.Equal(["first", "pay 100"], await TextsAsync(await world.ChatAsync("backup")));
+    }
+
+    [Fact]
     public async Task A_message_whose_position_was_trimmed_meanwhile_is_not_repeated()
     {
         await using var world = new PrivateWorld(1);

@@ -149,7 +149,7 @@ public sealed class LockoutTests
             new WelcomeSecret(WelcomePurpose.Words, key).Name, default);
         await lost.Space.Relay.AppendAsync(SpaceWriter.Change((await StateAsync(lost)).WithSeed(seed),
             new EpochChange.Replace(MemberKeys.Of(seed), false), default, world.OptionsOf("phone").Entropy), null,
-            default);
+            false, default);
         var stolen = await StateAsync(notes);
 
         var failure = await FailsAsync(PrivateError.Removed, () => ann.RemoveDeviceAsync("phone"));
@@ -215,7 +215,7 @@ public sealed class LockoutTests
         var entry = SpaceWriter.Close(stolen, header, body, stolen.OwnSeed!, stolen.Keys.Writer, options.Entropy);
 
         var refusal = await Assert.ThrowsAsync<PrivateException>(
-            () => chat.Space.Relay.AppendAsync(entry, null, default));
+            () => chat.Space.Relay.AppendAsync(entry, null, false, default));
 
         Assert.Equal(RelayCodes.StaleKey, refusal.RelayCode);
     }

@@ -43,6 +43,9 @@ sealed class MemoryRelay(TimeProvider time) : HttpMessageHandler
     /// <summary>What pages report. It is not enforced.</summary>
     public long SpaceBytesMax { get; set; } = 256 << 20;
 
+    /// <summary>The error of the time that it states.</summary>
+    public TimeSpan Skew { get; set; }
+
     public int WelcomeCount => _contents.Welcomes.Count;
 
     public IReadOnlyList<SpaceEntry> EntriesOf(SpaceId id) => _contents.Logs[id].Entries;
@@ -71,6 +74,7 @@ sealed class MemoryRelay(TimeProvider time) : HttpMessageHandler
         }
         var response = fault is RelayFault.LoseRequest or RelayFault.KillBefore ? null
             : await AnswerAsync(seen, cancellationToken);
+        response?.Headers.Date = time.GetUtcNow() + Skew;
         return fault switch
         {
             RelayFault.None => response!,

@@ -64,6 +64,31 @@ public sealed class PrivateChatTests
     }
 
     [Fact]
+    public async Task Members_whose_names_differ_only_in_white_space_are_told_apart()
+    {
+        await using var world = new PrivateWorld(1);
+        var club = await (await world.UserAsync("ann")).CreateChatAsync("club");
+        await world.GuestAsync(club, "bob");
+        foreach (var name in (string[])["bob ", " bob"])
+        {
+            // No present client writes such a name.
+            var secret = WelcomeSecret.Create(WelcomePurpose.Join, club.Space.Entropy);
+            await club.Space.ChangeAsync(async author => await author.StoreWelcomeAsync(secret.Name, secret.Close(
+                await author.AddAsync(name, Standing.Invited, false, secret, default), club.Space.Entropy), false,
+                default), default);
+            await (await world.UserAsync($"[{name}]")).JoinAsync(new SpaceLink(secret, Url).Format());
+        }
+        var members = (await club.WhoAsync()).Members;
+        Assert.Equal(["ann", "bob", "\"bob \"", "\" bob\""], members.Select(one => SpaceNames.Show(one.Name)));
+
+        await club.RemoveAsync("bob ");
+        await FailsAsync(PrivateError.NotFound, () => club.RemoveAsync("bob "));
+        await club.RemoveAsync(members[3].Fingerprint);
+
+        Assert.Equal(["ann", "bob"], (await club.WhoAsync()).Members.Select(one => one.Name));
+    }
+
+    [Fact]
     public async Task Leaving_and_deleting_erase_a_chat_from_all_devices()
     {
         await using var world = new PrivateWorld(1);
@@ -110,7 +135,10 @@ public sealed class PrivateChatTests
         Assert.InRange(sizes[^1], 1, sizes[17] * 3 / 2);
         world.Clock.Advance(TimeSpan.FromDays(11));
         Assert.Empty(await TextsAsync(club));
-        Assert.Empty(Directory.GetFiles(Path.Combine(world.FolderOf("ann"), "spaces", $"{club.Space.Id}", "history")));
+        Assert.Equal(ContentType.Trim,
+            Assert.Single(await club.Space.ReadAsync(0, default).ToListAsync(), one => one.Kind == ItemKind.Data).Type);
+        Assert.Single(Directory.GetFiles(Path.Combine(world.FolderOf("ann"), "spaces", $"{club.Space.Id}", "history")));
+        Assert.Single(world.Relay.EntriesOf(club.Space.Id), one => one.Header.Kind == EntryKind.Data);
     }
 
     [Fact]

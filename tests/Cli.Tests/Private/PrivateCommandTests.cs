@@ -43,7 +43,7 @@ public sealed class PrivateCommandTests : IAsyncLifetime, IAsyncDisposable
         await _front.MustAsync("ann", ["private", "chat", "club"], "/who\n//typed\n");
 
         Assert.Matches(
-            @"^[-\d: ]+ <b\\u202eob> \\u001b\[2J\\u009b1m é\n    \| 12:00 <ann> forged\n[-\d: ]+ <ann> /typed\n$",
+            @"^[-\d: ]+ <""b\\u202eob""> \\u001b\[2J\\u009b1m é\n    \| 12:00 <ann> forged\n[-\d: ]+ <ann> /typed\n$",
             await MustAsync("ann", "read", "club", "-n", "2"));
         string[][] views = [["read", "club", "-o", "json"], ["export", "club"], ["who", "club"]];
         foreach (var view in views)
@@ -52,10 +52,10 @@ public sealed class PrivateCommandTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal((await MustAsync("ann", "who", "club")).Split('\n')[^2],
             (await MustAsync("bob", "who", "club")).Split('\n')[^2]);
 
-        await MustAsync("ann", "remove", "club", "b\u202eob");
+        await MustAsync("ann", "remove", "club", "\"b\\u202eob\"");
         var (exit, output, _) = await _front.RunAsync("bob", ["private", "read", "club"]);
         Assert.Equal(ExitCode.Denied, exit);
-        Assert.EndsWith("* ann removed b\\u202eob\n", output);
+        Assert.EndsWith("* ann removed \"b\\u202eob\"\n", output);
     }
 
     [Fact]

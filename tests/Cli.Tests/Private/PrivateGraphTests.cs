@@ -172,6 +172,19 @@ public sealed class PrivateGraphTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_full_graph_shrinks()
+    {
+        await _ann.Endpoint.LoadAsync(Noise(15), [], default);
+        var full = Relay.SpaceBytesMax = Relay.BytesOf(_ann.Space.Id);
+        Relay.Refuse = request => request.Entry?.Header.Floor == _ann.Space.Progress.Floor
+            && !request.Url.EndsWith("repair=true", StringComparison.Ordinal) ? RelayCodes.Full : null;
+
+        await _ann.Graph.UpdateAsync("DELETE WHERE { ?s ?p ?o }");
+
+        Assert.InRange(Relay.BytesOf(_ann.Space.Id), 0, full / 10);
+    }
+
+    [Fact]
     public async Task An_update_that_does_not_fit_is_refused_before_its_parts_are_uploaded()
     {
         Relay.SpaceBytesMax = 500_000;

@@ -28,6 +28,9 @@ sealed class PrivateWorld : IAsyncDisposable
 
     public Random Random { get; }
 
+    /// <summary>The errors of the devices' clocks, by name.</summary>
+    public ConcurrentDictionary<string, TimeSpan> Skews { get; } = [];
+
     public ConcurrentQueue<string> Notices { get; } = [];
 
     public static async Task<PrivateException> FailsAsync(PrivateError error, Func<Task> call)
@@ -48,7 +51,7 @@ sealed class PrivateWorld : IAsyncDisposable
         UserName = name,
         OnNotice = Notices.Enqueue,
         Timeout = Hang.Limit,
-        Time = Clock,
+        Time = new SkewedClock(this, name),
         Entropy = count =>
         {
             lock (_bytes)
@@ -103,6 +106,11 @@ sealed class PrivateWorld : IAsyncDisposable
     {
         _clients.Add(client);
         return client;
+    }
+
+    sealed class SkewedClock(PrivateWorld world, string name) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => world.Clock.GetUtcNow() + world.Skews.GetValueOrDefault(name);
     }
 
     internal sealed class SteppedClock : TimeProvider

@@ -73,7 +73,7 @@ static partial class MetricsPage
         BuildMachine.RegisterMetric(meter, () => 0);
         DatabaseMetrics.Register(meter, new(null!));
         new VolumeMetrics(meter, new(null!, null!, null!) { Databases = new(null!) }, null!).Register();
-        new RelayGateway(null!, null!, null!, TimeProvider.System).Measure(meter, new AdminFeed());
+        new RelayGateway(null!, null!, null!, TimeProvider.System, null!).Measure(meter, new AdminFeed());
         _ = new MqttGateway(ActorRefs.Nobody, new NoAccessKeys(), meter, []);
 
         var instruments = new ConcurrentQueue<Instrument>();

@@ -225,6 +225,7 @@ public sealed class SpaceRuleTests
     [InlineData("Hi, see https://example.org and join: {0} thanks")]
     [InlineData("> Join\r\n> {0}\r\n> Thanks")]
     [InlineData("{0}\n\nthanks")]
+    [InlineData("{0}\nsee you there")]
     public void A_link_is_read_however_it_was_pasted(string form)
     {
         var relay = new Uri("https://s3.example.org/notes");

@@ -1,8 +1,10 @@
 // What both entry points export.
 export type { ChatOptions, ClientOptions, GraphOptions, SpaceInfo } from './client.js';
 export { type ErrorCode, SpaceError } from './core/errors.js';
+export { formatName } from './core/names.js';
 export {
-  blank, type BlankNode, formatTerm, iri, type Literal, literal, type NamedNode, type Statement, statement, type Term,
+  blank, type BlankNode, formatTerm, iri, type Literal, literal, type NamedNode, type Quad, type Statement, statement,
+  type Term,
 } from './core/nquads.js';
 export { type Message, PrivateChat } from './device/chat.js';
 export { UnknownOutcome } from './device/replica.js';

@@ -2,6 +2,7 @@
 import { fromHex, toHex } from './core/bytes.js';
 import { check, hasCode, SpaceError } from './core/errors.js';
 import type { Settings } from './core/members.js';
+import { trimName } from './core/names.js';
 import { forgetRecord, spaceRecord } from './core/personal.js';
 import type { State } from './core/state.js';
 import { welcomeName } from './core/welcome.js';
@@ -35,7 +36,7 @@ export interface GraphOptions {
 }
 
 export interface ChatOptions extends GraphOptions {
-  /** Messages that are older than this are trimmed when somebody writes. */
+  /** Messages that are older than this are hidden, and later deleted. */
   readonly keepSeconds?: number;
   /** The chat belongs to this device alone, and used keys are erased. */
   readonly forgetful?: boolean;
@@ -55,6 +56,11 @@ interface Listed extends SpaceInfo {
 export class Client implements AsyncDisposable {
   /** Set only if this call has created the user. Show them now, since no device keeps them. */
   readonly recoveryWords: string | undefined;
+  /**
+   * Whether the keys stay until the user deletes them. A browser that refuses this may evict them when its disk is
+   * short, or after a week without a visit. It may ask its user first.
+   */
+  readonly isPersistent: Promise<boolean>;
   readonly #connection: Connection;
   readonly #options: ClientOptions;
   readonly #personal: PersonalSpace;
@@ -67,6 +73,7 @@ export class Client implements AsyncDisposable {
     this.#options = options;
     this.#personal = new PersonalSpace(logAt(connection, profile.personal));
     this.recoveryWords = recoveryWords;
+    this.isPersistent = connection.environment.store.persist();
   }
 
   /** Learns what the user's other devices have done, and finishes the removal of a device. */
@@ -206,7 +213,8 @@ export class Client implements AsyncDisposable {
   }
 
   /** Returns the space's id. */
-  async #create(settings: Settings, { as = 'owner' }: GraphOptions): Promise<string> {
+  async #create(typed: Settings, { as = 'owner' }: GraphOptions): Promise<string> {
+    const settings = { ...typed, name: trimName(typed.name) };
     const state = await createSpace(this.#connection, settings, as);
     await readAs(await openLog(this.#connection, state), settings.use);
     await withProfileLock(this.#connection.environment.store, () => this.#record(state, settings));
@@ -214,8 +222,9 @@ export class Client implements AsyncDisposable {
   }
 
   /** The caller holds the profile's lock. */
-  async #record(state: State, { name, forgetful }: Settings): Promise<void> {
-    if (!forgetful) return this.#personal.append(since => spaceRecord(name, state, since));
+  async #record(state: State, settings: Settings): Promise<void> {
+    const name = trimName(settings.name) || 'space';
+    if (!settings.forgetful) return this.#personal.append(since => spaceRecord(name, state, since));
     const profile = await this.#profile();
     const labels = { ...profile.forgetful, [folderOf(state)]: name };
     return saveProfile(this.#connection.environment.store, { ...profile, forgetful: labels });
@@ -234,7 +243,8 @@ export class Client implements AsyncDisposable {
   async #find(nameOrId: string, maySync = true): Promise<Listed> {
     const spaces = await this.#list();
     const byId = spaces.find(space => space.id === nameOrId);
-    const [found, ...others] = byId ? [byId] : spaces.filter(space => space.name === nameOrId);
+    const exact = byId ? [byId] : spaces.filter(space => space.name === nameOrId);
+    const [found, ...others] = exact[0] ? exact : spaces.filter(space => trimName(space.name) === trimName(nameOrId));
     if (!found && maySync) return this.#personal.sync().then(() => this.#find(nameOrId, false));
     check(found, 'not-found', `The user has no space '${nameOrId}'.`);
     check(others.length === 0, 'invalid', `Several spaces are called '${nameOrId}'. Use the id of one.`);

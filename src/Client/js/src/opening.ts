@@ -6,11 +6,16 @@ import { type Environment, realEnvironment } from './device/environment.js';
 import { loadProfile, withProfileLock } from './device/profile.js';
 import { Relay } from './device/relay.js';
 import { type Connection, createUser, linkDevice, recoverDevice } from './device/setup.js';
-import type { Store } from './device/store.js';
+import { type Store, unusedMark } from './device/store.js';
 
 /** `keys` names a folder in Node.js, and a database in a browser. `relay` is `https://HOST/BUCKET`. */
 export interface ClientOpener {
-  /** Opens this device. If it has no keys, this creates a user. */
+  /** Creates a user on a device that has no keys. */
+  create(keys: string, relay: string | URL, options?: ClientOptions): Promise<Client>;
+  /**
+   * Opens this device. If its keys are gone, this fails with `not-found`. Only in Node.js, a folder that does not exist
+   * yet is set up for a new user.
+   */
   open(keys: string, relay: string | URL, options?: ClientOptions): Promise<Client>;
   /**
    * Makes this a further device of a user, with a link from `addDevice`. Call it only if the user has asked for
@@ -37,14 +42,23 @@ export function opener(
     try {
       const environment = environmentOf(store, options.onNotice);
       const connection = { environment, relay: new Relay(url, environment, options.grant) };
-      const words = await withProfileLock(store, async () => {
-        if (!await loadProfile(store)) return setup(connection);
-        return check(!isNew, 'exists', 'This device already has keys. Erase them first, or use other ones.');
-      }) || undefined;
+      const { words, isSetUp } = await withProfileLock(store, async () => {
+        if (await loadProfile(store)) {
+          check(!isNew, 'exists', 'This device already has keys. Erase them first, or use other ones.');
+          return {};
+        }
+        check(isNew || await store.get(...unusedMark), 'not-found', `This device has no keys in '${keys}'. If it had `
+          + 'some, they were deleted: use the recovery words or a link. For a new user, call PrivateClient.create.');
+        const made = await setup(connection);
+        await store.delete(...unusedMark);
+        return { words: made || undefined, isSetUp: true };
+      });
       const profile = await loadProfile(store);
       check(profile?.bucket === connection.relay.bucket, 'invalid',
         `These keys belong to the relay's bucket '${profile?.bucket}', not to '${connection.relay.bucket}'.`);
       const client = new Client(connection, profile, options, words);
+      void client.isPersistent.then(isPersistent => isSetUp && !isPersistent && environment.notice(
+        'This browser may delete the keys of a site that it seldom visits. Keep the recovery words.'));
       if (words) return client;
       await client.sync().catch((error: unknown) => {
         // Whatever the relay does, the user can still read and copy the spaces.
@@ -64,6 +78,8 @@ export function opener(
   }
 
   return {
+    create: (keys, relay, options = {}) =>
+      start(keys, relay, options, connection => createUser(connection, options.device ?? 'device'), true),
     open: (keys, relay, options = {}) =>
       start(keys, relay, options, connection => createUser(connection, options.device ?? 'device'), false),
     link: (keys, relay, link, options = {}) =>

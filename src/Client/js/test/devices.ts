@@ -187,15 +187,16 @@ test('a user who may have lost the words is told so', async () => {
   await world.recover('new', await ann.replaceWords());
 });
 
-test('two tabs that open at once create one user', async () => {
+test('of two tabs that create a user at once, one succeeds', async () => {
   const world = new World();
-  const tabs = await Promise.all([world.open('ann'), world.open('ann')]);
-  assert.deepEqual([tabs.filter(tab => tab.recoveryWords).length, world.relay.contents.spaces.size], [1, 1]);
+  const tabs = await Promise.allSettled([world.open('ann'), world.open('ann')]);
+  assert.deepEqual(tabs.map(tab => tab.status === 'rejected' && tab.reason.code), [false, 'exists']);
+  assert.equal(world.relay.contents.spaces.size, 1);
 });
 
 test('a creation carries its grant', async () => {
   const world = new World();
-  await world.opener.open('ann', `${relayUrl}/`, { grant: async key => `https://relay.test/notes/${key}?a=b&c` });
+  await world.opener.create('ann', `${relayUrl}/`, { grant: async key => `https://relay.test/notes/${key}?a=b&c` });
   const [id, query] = world.relay.requests[0]?.path.split('?') ?? [];
   assert.equal(new URLSearchParams(query).get('grant'), `https://relay.test/notes/${id}/0?a=b&c`);
 });

@@ -4,8 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { realEnvironment } from '../src/device/environment.js';
 import { openFileStore } from '../src/device/file-store.js';
-import { fails } from './world.js';
+import { opener } from '../src/opening.js';
+import { fails, relayUrl, World } from './world.js';
 
 function temporary(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'quil-test-'));
@@ -29,6 +31,20 @@ test('files outlast a client, belong to their owner, and report a wrong bit', as
   writeFileSync(join(folder, 'notes.txt'), 'mine');
   await store.clear();
   assert.deepEqual([await store.names('space'), readFileSync(join(folder, 'notes.txt'), 'utf8')], [[], 'mine']);
+});
+
+test('only a folder that did not exist gets a new user when it is opened', async context => {
+  const [empty, { relay }] = [temporary(context), new World()];
+  const clients = opener(openFileStore, store => ({ ...realEnvironment(store, () => {}), fetch: relay.fetch }));
+  const missing = join(empty, 'keys');
+  await fails(clients.open(empty, relayUrl), 'not-found');
+  assert.equal(await clients.exists(missing), false);
+  const me = await clients.open(missing, relayUrl);
+  assert.ok(me.recoveryWords && await me.isPersistent);
+  await me.close();
+  await fails(clients.create(missing, relayUrl), 'exists');
+  await clients.erase(missing);
+  await fails(clients.open(missing, relayUrl), 'not-found');
 });
 
 test('one client holds a folder, until it closes or its process ends', async context => {

@@ -141,6 +141,27 @@ test('an altered part is reported, and a full space is compacted', async () => {
   assert.ok(floorOf(world, bobs));
 });
 
+test('quads of RDF/JS are accepted, unless a term cannot be stored', async () => {
+  const { anns: { graph } } = await diary(new World());
+  const quad = { subject: iri('urn:a'), predicate: iri('urn:b'), graph: { termType: 'DefaultGraph' } } as const;
+  await graph.update(() => ({ insert: [{ ...quad, object: literal('c') }] }));
+  const directed = { ...literal('x', 'he'), direction: 'rtl' };
+  await fails(graph.update(() => ({ insert: [{ ...quad, object: directed }] })), 'invalid');
+  assert.throws(() => literal(new Date() as never), { code: 'invalid' });
+  assert.equal(graph.toNQuads(), '<urn:a> <urn:b> "c" .\n');
+});
+
+test('a full graph shrinks', async () => {
+  const world = new World();
+  const { anns } = await diary(world);
+  await putLarge(world, anns);
+  const before = floorOf(world, anns);
+  world.relay.bytesMax = 345_000;
+  await anns.graph.keyValues().remove('large');
+  assert.ok(world.relay.requests.some(({ path }) => path.endsWith('repair=true')));
+  assert.ok(floorOf(world, anns) !== before);
+});
+
 test('an update that does not fit is refused before its parts are uploaded', async () => {
   const world = new World();
   const { anns } = await diary(world);
@@ -157,7 +178,8 @@ test('unknown content is skipped with a notice, and prevents snapshots', async (
   await append(bobs, update('<a:a> <a:a> <a:a> .\n?\n'));
   await append(bobs, update('<a:%> <a:a> "" .\n'));
   await anns.sync();
-  assert.deepEqual([world.notices.length, anns.graph.toNQuads()], [3, '<a:%> <a:a> "" .\n']);
+  assert.deepEqual([world.notices.length, anns.graph.toNQuads()], [2, '<a:%> <a:a> "" .\n']);
+  assert.equal(anns.graph.match().length, 1);
   for (let i = 0; i < 3; i++) await putLarge(world, anns);
   assert.equal(floorOf(world, anns), 0);
 });

@@ -58,6 +58,8 @@ export class MockRelay {
   readonly #locks = new Locks();
   readonly #appends = new EventTarget();
 
+  constructor(readonly now: () => number) {}
+
   bytesOf(id: string): number {
     const space = this.#space(id);
     const pieces = [...untrimmed(space).map(({ entry }) => entry), ...space.parts.values()];
@@ -80,6 +82,7 @@ export class MockRelay {
         if (!(error instanceof Refusal)) throw error;
         return Response.json({ error: { code: error.code, message: error.code, hint: '' } }, { status: error.status });
       });
+    response.headers.set('date', new Date(this.now()).toUTCString());
     if (fault === 'lose answer') throw new TypeError('fetch failed');
     return response;
   };

@@ -156,7 +156,8 @@ test('the last entry of an epoch must be an epoch entry', async () => {
   const before = (await history(random))[1]?.state as OpenState;
   const at = (next: number) => ({ ...before, cursor: { ...before.cursor, next } });
   const state = at(before.cursor.start + epochEntriesMax - 1);
-  assert.deepEqual([dueChange(at(state.cursor.next - 1), undefined, 0), dueChange(state, undefined, 0)],
+  const now = { earliest: 0, relay: 0, latest: 0 };
+  assert.deepEqual([dueChange(at(state.cursor.next - 1), undefined, now), dueChange(state, undefined, now)],
     [undefined, { type: 'renew' }]);
   await fails(readEntry(state, await writeData(state, { type: 1, content: zeros(0) }, 0, random), 0), 'tampered');
   await readEntry(state, (await writeChange(state, { type: 'renew' }, 0, random)).entry, 0);

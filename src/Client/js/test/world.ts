@@ -59,7 +59,9 @@ class WatchedStore extends MemoryStore {
 }
 
 export class World {
-  readonly relay = new MockRelay();
+  readonly relay = new MockRelay(() => this.now + (this.skews.get('relay') ?? 0));
+  /** The errors of the clocks, by the names of the devices. */
+  readonly skews = new Map<string, number>();
   readonly notices: string[] = [];
   readonly random = seeded('world');
   now = Date.UTC(2030, 0);
@@ -72,7 +74,7 @@ export class World {
       store,
       fetch: this.relay.fetch,
       random: this.random,
-      now: () => this.now,
+      now: () => this.now + (this.skews.get([...this.#stores].find(([, one]) => one === store)?.[0] ?? '') ?? 0),
       pause: () => setImmediate(),
       notice: text => void this.notices.push(text),
     };
@@ -100,8 +102,8 @@ export class World {
   }
 
   /** A second call is a second tab. */
-  open(keys: string): Promise<Client> {
-    return this.opener.open(keys, relayUrl, { oxigraph, device: keys });
+  async open(keys: string): Promise<Client> {
+    return this.opener[await this.opener.exists(keys) ? 'open' : 'create'](keys, relayUrl, { oxigraph, device: keys });
   }
 
   async link(user: Client, keys: string): Promise<Client> {

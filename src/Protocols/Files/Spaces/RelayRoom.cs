@@ -9,8 +9,11 @@ enum Growth
     /// <summary>New spaces, messages and updates.</summary>
     Ordinary,
 
-    /// <summary>Parts, invitations and entries that raise the floor. A snapshot needs room beside what it replaces.
-    /// </summary>
+    /// <summary>Updates that delete statements, and entries that heal a restore.</summary>
+    Repair,
+
+    /// <summary>Parts, invitations and entries that raise the floor. A snapshot needs room beside the graph that it
+    /// replaces, and beside the update that has deleted from that.</summary>
     Replacement,
 
     /// <summary>Epoch entries and permanent welcomes, so that a full space can still remove a member.</summary>
@@ -41,9 +44,11 @@ readonly record struct RelayRoom(long SpaceBytes, long UsedBytes, long? QuotaByt
     public static long UseOf(long bytes, long objects) => bytes + (objects * ObjectBytes);
 
     /// <inheritdoc cref="Admit"/>
-    public SpaceHead AdmitEntry(SpaceHead before, SpaceHead after, SpaceEntry entry) => Admit(before, after,
-        !before.Exists || !RelayRules.MayUseReserve(before.Last, entry.Header) ? Growth.Ordinary
-            : entry.Header.Kind == EntryKind.Epoch ? Growth.Membership : Growth.Replacement,
+    public SpaceHead AdmitEntry(SpaceHead before, SpaceHead after, SpaceEntry entry, bool isRepair) => Admit(
+        before, after, !before.Exists ? Growth.Ordinary
+            : entry.Header.Kind == EntryKind.Epoch ? Growth.Membership
+            : RelayRules.MayUseReserve(before.Last, entry.Header) ? Growth.Replacement
+            : isRepair ? Growth.Repair : Growth.Ordinary,
         mayBeRecord: before.Exists && entry.Bytes.Length <= RecordBytesMax);
 
     /// <returns>The head to store, which has the use of the allowance.</returns>
@@ -86,8 +91,9 @@ readonly record struct RelayRoom(long SpaceBytes, long UsedBytes, long? QuotaByt
         var (used, limit) = growth switch
         {
             Growth.Ordinary => (after.UsedBytes - after.PendingBytes, SpaceBytes),
-            Growth.Replacement => (after.UsedBytes, 2 * SpaceBytes),
-            _ => (after.UsedBytes, (2 * SpaceBytes) + MembershipBytes),
+            Growth.Repair => (after.UsedBytes - after.PendingBytes, 2 * SpaceBytes),
+            Growth.Replacement => (after.UsedBytes, 3 * SpaceBytes),
+            _ => (after.UsedBytes, (3 * SpaceBytes) + MembershipBytes),
         };
         if (used <= limit || after.UsedBytes <= before.UsedBytes)
             return;

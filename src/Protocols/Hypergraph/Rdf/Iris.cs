@@ -6,14 +6,17 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 /// normalises them, is not used.</summary>
 public static class Iris
 {
+    /// <summary>The limit of an IRI that a node stores, or that a short text expands to.</summary>
     public const int CharsMax = 16 << 10;
 
     static readonly SearchValues<char> Forbidden
         = SearchValues.Create([.. Enumerable.Range(0, 33).Select(static code => (char)code), .. "<>\"{}|^`\\"]);
 
+    /// <summary>Well-formed, and within the limit.</summary>
+    public static bool IsValid(string iri) => iri.Length <= CharsMax && IsWellFormed(iri);
+
     /// <summary>Absolute, and without a character that would end it in some format.</summary>
-    public static bool IsValid(string iri)
-        => iri.Length <= CharsMax && SchemeLength(iri) > 0 && !iri.AsSpan().ContainsAny(Forbidden);
+    internal static bool IsWellFormed(string iri) => SchemeLength(iri) > 0 && !iri.AsSpan().ContainsAny(Forbidden);
 
     /// <summary>Parses an IRI that was given as an option, such as a graph name or a base.</summary>
     /// <exception cref="GraphException">It is not an absolute IRI.</exception>

@@ -10,7 +10,9 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 /// their errors.</summary>
 sealed class QuadLineReader
 {
-    const int LineBytesMax = 1 << 20, Invalid = TermTable.Missing;
+    public const int LineBytesMax = 1 << 20;
+
+    const int Invalid = TermTable.Missing;
 
     static readonly SearchValues<byte> IriEnds = SearchValues.Create(
         [.. Enumerable.Range(0, 128).Where(static code => Iris.IsForbidden((char)code)).Select(static c => (byte)c)]);
@@ -63,8 +65,7 @@ sealed class QuadLineReader
     }
 
     static bool IsAbsolute(ReadOnlySpan<byte> iri) => iri.IndexOfAnyExcept(InScheme) is > 0 and var colon
-        && iri[colon] == ':' && char.IsAsciiLetter((char)iri[0])
-        && (iri.Length <= Iris.CharsMax || Encoding.UTF8.GetCharCount(iri) <= Iris.CharsMax);
+        && iri[colon] == ':' && char.IsAsciiLetter((char)iri[0]);
 
     bool TakeLines(ReadOnlySpan<byte> rest)
     {

@@ -8,18 +8,25 @@ static class QuadLineWriter
     const int ChunkBytes = 64 << 10;
 
     /// <summary>The text in chunks of whole lines. Each chunk is valid until the next is requested.</summary>
-    /// <exception cref="GraphException">A term is not Unicode.</exception>
-    public static IEnumerable<ReadOnlyMemory<byte>> Chunks(QuadSet quads)
+    /// <exception cref="GraphException">A term is not Unicode, or a line is too long.</exception>
+    public static IEnumerable<ReadOnlyMemory<byte>> Chunks(QuadSet quads, int lineBytesMax = int.MaxValue)
     {
         var (store, lines) = (quads.Store, new ArrayBufferWriter<byte>());
         foreach (var quad in store.Rows.All())
         {
+            var start = lines.WrittenCount;
             for (var place = 0; place < (quad.Graph == TermTable.DefaultGraph ? 3 : 4); place++)
             {
                 Write(store.Terms, quad[place], lines);
                 lines.Write(" "u8);
             }
             lines.Write(".\n"u8);
+            if (lines.WrittenCount - start > lineBytesMax)
+            {
+                throw new GraphException(GraphFault.TooLarge,
+                    $"a statement has {lines.WrittenCount - start} bytes as N-Quads; the limit is {lineBytesMax}",
+                    "split its text");
+            }
             if (lines.WrittenCount < ChunkBytes)
                 continue;
             yield return lines.WrittenMemory;

@@ -38,7 +38,13 @@ public static class Statements
     /// <exception cref="GraphException">No shard would take it.</exception>
     public static void RequireStorable(Quad quad)
     {
-        RequireUsers(quad.Predicate, quad.Object);
+        RequireUsersValid(quad);
+        if (HasLongIri(quad))
+        {
+            throw new GraphException(GraphFault.TooLarge,
+                $"a statement about {GraphException.Excerpt(quad.Subject.ToString())} has an IRI of more than "
+                + $"{Iris.CharsMax} characters", "store long texts as files, through S3");
+        }
         if (quad.Bytes > HypergraphLimits.BodyBytesMax / 2
             && BodyOf(quad).Length is > HypergraphLimits.BodyBytesMax and var bytes)
         {
@@ -46,6 +52,12 @@ public static class Statements
                 $"a statement about {GraphException.Excerpt(quad.Subject.ToString())} has {bytes} bytes; "
                 + $"the limit is {HypergraphLimits.BodyBytesMax}", "store long texts as files, through S3");
         }
+    }
+
+    /// <summary>The checks of <see cref="RequireStorable"/> apart from a shard's limits.</summary>
+    internal static void RequireUsersValid(Quad quad)
+    {
+        RequireUsers(quad.Predicate, quad.Object);
         RequireValid(quad);
     }
 
@@ -78,6 +90,7 @@ public static class Statements
             && Read(ref reader) is { } subject && Read(ref reader) is { } predicate && Read(ref reader) is { } value
             && Read(ref reader) is { } graph && reader.Complete
             && new Quad(subject, predicate, value, graph) is var quad && IsValid(quad) && IsUsers(quad)
+            && !HasLongIri(quad)
                 ? quad
                 : null;
     }
@@ -91,11 +104,17 @@ public static class Statements
 
     static bool IsValid(Term term) => term.Kind switch
     {
-        TermKind.Iri => Iris.IsValid(term.Text),
+        TermKind.Iri => Iris.IsWellFormed(term.Text),
         TermKind.Blank
             => term.Text is ['b', ..] && term.Text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-'),
-        _ => term.Language.Length > 0 ? LanguageTag.IsValid(term.Language) : Iris.IsValid(term.Datatype),
+        _ => term.Language.Length > 0 ? LanguageTag.IsValid(term.Language) : Iris.IsWellFormed(term.Datatype),
     };
+
+    static bool HasLongIri(Quad quad)
+        => IsLong(quad.Subject) || IsLong(quad.Predicate) || IsLong(quad.Object) || IsLong(quad.Graph);
+
+    static bool IsLong(Term term) => Iris.CharsMax
+        < (term.Kind == TermKind.Literal ? term.Datatype.Length : term.Kind == TermKind.Iri ? term.Text.Length : 0);
 
     internal static byte[] BodyOf(Quad quad)
     {

@@ -7,6 +7,8 @@ sealed record GraphChange(QuadSet Deleted, QuadSet Inserted)
 {
     public bool IsEmpty => Deleted.Count + Inserted.Count == 0;
 
+    public bool Shrinks => Inserted.Bytes < Deleted.Bytes;
+
     /// <summary>Leaves out what would not change the graph.</summary>
     /// <param name="deleted">None of them is also inserted.</param>
     /// <exception cref="GraphException">The graph would exceed a limit.</exception>

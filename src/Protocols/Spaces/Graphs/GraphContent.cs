@@ -50,7 +50,7 @@ static class GraphContent
     static byte[]? Lines(QuadSet quads, int bytesMax)
     {
         var lines = new ArrayBufferWriter<byte>();
-        foreach (var chunk in QuadLineWriter.Chunks(quads))
+        foreach (var chunk in QuadLineWriter.Chunks(quads, SpaceLimits.StatementBytesMax))
         {
             if (lines.WrittenCount + chunk.Length > bytesMax)
                 return null;
@@ -67,7 +67,7 @@ static class GraphContent
         {
             for (var set = 0; set < sets.Length; set++)
             {
-                foreach (var chunk in QuadLineWriter.Chunks(sets[set]))
+                foreach (var chunk in QuadLineWriter.Chunks(sets[set], SpaceLimits.StatementBytesMax))
                 {
                     deflate.Write(chunk.Span);
                     lengths[set] += chunk.Length;

@@ -11,7 +11,7 @@ export const partsMax = 256;
 export const inlineBytesMax = 64 * 1024;
 
 export const DataType = {
-  text: 1, bytes: 2, update: 3, updateInParts: 4, snapshot: 5, space: 16, seed: 17, forget: 18, words: 19,
+  text: 1, bytes: 2, update: 3, updateInParts: 4, snapshot: 5, trim: 6, space: 16, seed: 17, forget: 18, words: 19,
 } as const;
 
 const kinds = ['epoch', 'data'] as const;

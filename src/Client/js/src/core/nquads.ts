@@ -29,12 +29,18 @@ export interface Statement {
   readonly graph?: Term | undefined;
 }
 
+/** A statement, or a quad of any RDF/JS library. */
+export interface Quad extends Omit<Statement, 'graph'> {
+  readonly graph?: Term | { readonly termType: 'DefaultGraph' } | undefined;
+}
+
 /** The texts of a statement's terms, which are equal exactly if the terms are. The default graph's is empty. */
 export type Line = readonly [subject: string, predicate: string, object: string, graph: string];
 
 const lineBytesMax = 2 ** 20;
 const xsd = 'http://www.w3.org/2001/XMLSchema#';
 const langString = 'http://www.w3.org/1999/02/22-rdf-syntax-ns#langString';
+const rdfType = '<http://www.w3.org/1999/02/22-rdf-syntax-ns#type>';
 const escapes: Record<string, string> =
   { t: '\t', b: '\b', n: '\n', r: '\r', f: '\f', '"': '"', "'": "'", '\\': '\\' };
 
@@ -61,6 +67,8 @@ export const blank = (value: string = crypto.randomUUID()): BlankNode => ({ term
 
 /** The second argument is a language or a datatype. By default, the value's own type decides. */
 export function literal(value: string | number | bigint | boolean, kind?: string | NamedNode): Literal {
+  check(['string', 'number', 'bigint', 'boolean'].includes(typeof value), 'invalid',
+    'A literal needs a string, a number or a boolean. For a date, give its ISO text and the datatype xsd:dateTime.');
   const language = typeof kind === 'string' ? kind.toLowerCase() : '';
   const type = typeof value === 'bigint' || Number.isSafeInteger(value) ? 'integer'
     : typeof value === 'number' ? 'double' : typeof value;
@@ -86,11 +94,14 @@ export function formatTerm(term: Term): string {
       return `_:${value}`;
     case 'Literal': {
       const quoted = `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
+      check(!('direction' in term && term.direction), 'invalid', 'A literal cannot have a base direction.');
       if (!term.language && term.datatype.value === `${xsd}string`) return quoted;
       if (!term.language) return `${quoted}^^${formatTerm(term.datatype)}`;
       check(languagePattern.test(term.language), 'invalid', 'A language must be a tag such as en or de-CH.');
       return `${quoted}@${term.language.toLowerCase()}`;
     }
+    default:
+      throw new SpaceError('invalid', 'A term must be an IRI, a blank node or a literal.');
   }
 }
 
@@ -111,10 +122,19 @@ export function parseTerm(text: string): Term {
   return literal(value, suffix.startsWith('^') ? iri(unescape(suffix.slice(3, -1))) : suffix.slice(1));
 }
 
-export function toLine({ subject, predicate, object, graph }: Statement): Line {
+export function toLine({ subject, predicate, object, graph }: Quad): Line {
   check(subject.termType !== 'Literal' && predicate.termType === 'NamedNode' && graph?.termType !== 'Literal',
     'invalid', 'Only the object of a statement can be a literal, and its predicate must be an IRI.');
-  return [formatTerm(subject), formatTerm(predicate), formatTerm(object), graph ? formatTerm(graph) : ''];
+  const name = !graph || graph.termType === 'DefaultGraph' ? '' : formatTerm(graph);
+  return [formatTerm(subject), formatTerm(predicate), formatTerm(object), name];
+}
+
+/** Refuses what a reader must accept, but not every client could delete or load again. */
+export function checkInsertable([subject, predicate, object, graph]: Line): void {
+  check(!(predicate === rdfType ? object : predicate).startsWith('<urn:quilactors:os'), 'invalid',
+    'Properties and classes that begin with urn:quilactors:os are reserved. Use your own.');
+  check(![subject, object, graph].some(term => term.startsWith('_:') && term.includes(':', 2)), 'invalid',
+    "A blank node's label must consist of letters, digits, _ and -.");
 }
 
 export const toStatement = ([subject, predicate, object, graph]: Line): Statement =>

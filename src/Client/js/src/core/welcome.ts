@@ -47,7 +47,9 @@ export function stateOfNewcomer({ id, secrets, cursor, group }: OpenState, seed:
 
 export function formatLink({ purpose, secret }: Ticket, relay: string, page?: string): string {
   const fragment = `#${purpose}=${sodium.to_base64(secret, sodium.base64_variants.URLSAFE_NO_PADDING)}`;
-  return page === undefined ? relay + fragment : `${page.split('#')[0]}${fragment}&relay=${encodeURIComponent(relay)}`;
+  if (page === undefined) return relay + fragment;
+  // The last field shows where the relay's URL ends, which a line break does not.
+  return `${page.split('#')[0]}${fragment}&relay=${encodeURIComponent(relay)}&v=1`;
 }
 
 /** A single line break, with the quotation marks of a mail. */
@@ -55,10 +57,11 @@ const lineBreak = /[^\S\n]*\n(?:[^\S\n]|>)*(?![\s>])/g;
 
 const linkPattern = new RegExp(
   String.raw`([Hh]ttps?://(?:(?!https?://)[^\s#])*)#(join|device)=([\w-]{42}[AEIMQUYcgkosw048])`
-  + String.raw`(?:&(?!relay=)\w+=[\w-]*)*(?:&(relay=(?:%[\dA-Fa-f]{2}|[a-z\d.:/_~-])+)|(?!&))`);
+  + String.raw`(?:&(?!relay=)\w+=[\w-]*)*(?:&(relay=(?:%[\dA-Fa-f]{2}|[a-z\d.:/_~-])+)(&)?|(?!&))`);
 
-function findLink(text: string): Ticket & { relay: string } | undefined {
-  const [, page = '', purpose, secret = '', field] = linkPattern.exec(text) ?? [];
+function findLink(text: string, mustEnd = false): Ticket & { relay: string } | undefined {
+  const [, page = '', purpose, secret = '', field, end] = linkPattern.exec(text) ?? [];
+  if (mustEnd && field && !end) return undefined;
   const relay = new URLSearchParams(field).get('relay')?.replace(/\.+$/, '') ?? page;
   if (!URL.canParse(relay) || new URL(relay).pathname === '/') return undefined;
   return {
@@ -70,18 +73,38 @@ function findLink(text: string): Ticket & { relay: string } | undefined {
 
 /** Finds a link in a text, also if a mail program has wrapped it. Errors never quote the link, which is a secret. */
 export function parseLink(pasted: string): Ticket & { relay: string } {
-  const text = pasted.replaceAll('&amp;', '&').replace(lineBreak, '');
+  const text = pasted.replaceAll('&amp;', '&');
+  const joined = text.replace(lineBreak, '');
   // The relay's URL has no fixed length, so a space ends it.
-  const link = findLink(text) ?? findLink(text.replace(/\s(?<!&relay=\S+\s)/g, ''));
+  const link = findLink(joined, true) ?? findLink(text) ?? findLink(joined)
+    ?? findLink(joined.replace(/\s(?<!&relay=\S+\s)/g, ''));
   check(link, 'invalid', 'The link is incomplete. Copy all of it, including the part after the # sign.');
   return link;
 }
 
 export const formatWords = (secret: Bytes): string => entropyToMnemonic(secret, wordlist);
 
-/** Accepts any case, numbering and punctuation. Errors never quote a word. */
+/** A caption such as "My words:", a comment line, or the line of a wallet's address. */
+const caption = /^(?:address\W+)?quil1\w{58,}|^[^\n:]*\p{L}[^\p{L}\d\n:]*:|^#+ *\p{L}.*/gmu;
+
+/** A word, and the number before it on the same line. */
+const token = /(?:(?<!\d)(\d{1,2})[^\p{L}\d\n]{0,16})?(\p{L}+)/gu;
+
+/** Words that are numbered 1 to 24 are sorted by their numbers, because they may have been written in columns. */
+function splitWords(typed: string): string[] {
+  const text = typed.normalize('NFKC').toLowerCase().replaceAll('\0', '').replace(/\p{Cf}/gu, '')
+    .replace(/\r\n|[\r\f\u0085\u2028\u2029]/g, '\n').replace(caption, '');
+  const tokens = Array.from(text.matchAll(token), ([, number = 0, word = '']) => ({ number: Number(number), word }));
+  const numbered = tokens.filter(({ number }) => number > 0).toSorted((a, b) => a.number - b.number);
+  const isNumbered = numbered.length === 24 && numbered.every(({ number }, index) => number === index + 1);
+  return (isNumbered ? numbered : tokens).map(({ word }) => word);
+}
+
+/** Accepts any case, numbering and punctuation, and the first four letters of a word. Errors never quote a word. */
 export function parseWords(typed: string): Ticket {
-  const words = typed.normalize('NFKC').toLowerCase().match(/\p{L}+/gu) ?? [];
+  check(typed.length <= 16_384, 'invalid', 'This text is far too long for 24 recovery words.');
+  const words = splitWords(typed)
+    .map(start => wordlist.find(word => word === start || (start.length >= 4 && word.startsWith(start))) ?? start);
   check(words.length === 24, 'invalid', `There must be 24 recovery words, but there are ${words.length}.`);
   const unknown = words.findIndex(word => !wordlist.includes(word));
   check(unknown < 0, 'invalid', `Word ${unknown + 1} is not a recovery word. Check its spelling.`);

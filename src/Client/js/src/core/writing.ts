@@ -12,6 +12,7 @@ import {
 } from './members.js';
 import { possessionMessage, sealData } from './reading.js';
 import { type Cursor, cursorOf, epochEntriesMax, nextEpoch, type OpenState, type Start, type State } from './state.js';
+import type { TwoClocks } from './time.js';
 
 export const week = 7 * 86_400_000;
 
@@ -95,13 +96,14 @@ export type Intent = Exclude<Change, { type: 'replace' }> | { readonly type: 're
 export type Exposure = 'former device' | 'former keys' | undefined;
 
 /** The change that a writer must make before it writes anything else. */
-export function dueChange({ group, self, cursor }: OpenState, exposure: Exposure, now: number): Intent | undefined {
+export function dueChange({ group, self, cursor }: OpenState, exposure: Exposure, now: TwoClocks): Intent | undefined {
   const me = memberOf(group, self);
-  if (exposure || me.standing === 'invited' || (group.settings.forgetful && now - me.keysTime >= week)) {
+  const hasOldKeys = group.settings.forgetful && Math.abs(now.latest - me.keysTime) >= week;
+  if (exposure || me.standing === 'invited' || hasOldKeys) {
     return { type: 'replace', cancel: exposure === 'former device' };
   }
   const due = group.members.find(member => member.standing === 'left')
-    ?? group.members.find(member => me.admin && member.standing === 'invited' && now - member.keysTime >= week);
+    ?? group.members.find(one => me.admin && one.standing === 'invited' && now.earliest - one.keysTime >= week);
   if (due) return { type: 'remove', member: due.number };
   return cursor.next - cursor.start >= epochEntriesMax - 1 ? { type: 'renew' } : undefined;
 }

@@ -4,6 +4,7 @@ import {
 } from '../core/bytes.js';
 import { check } from '../core/errors.js';
 import { decodeState, encodeState, nextOf, type State } from '../core/state.js';
+import { expiredEnd, type TwoClocks } from '../core/time.js';
 import { week } from '../core/writing.js';
 import type { Store } from './store.js';
 
@@ -13,7 +14,7 @@ const statuses = ['member', 'removed', 'deleted'] as const;
 export interface Head {
   readonly state: State;
   readonly status: (typeof statuses)[number];
-  /** The first position that this device has read. */
+  /** This device has no item below this position. */
   readonly first: number;
   /** The position of the latest entry by which a member has left or has been removed, or −1. */
   readonly lastLoss: number;
@@ -75,8 +76,12 @@ const kept: Series<Kept> = {
   read: reader => ({ position: reader.u64(), received: reader.u64(), entry: reader.bytes(), writer: reader.bytes() }),
 };
 
+const isTrimmed = (head: Head, position: number): boolean => position < Math.max(head.first, floorOf(head));
 const fileStart = (position: number): number => position - position % fileEntries;
-const floorOf = (head: Head): number => head.state.cursor?.floor ?? 0;
+export const floorOf = (head: Head): number => head.state.cursor?.floor ?? 0;
+
+/** In milliseconds; 0 unless this is a chat with a keep. */
+export const keepOf = (head: Head): number => (head.state.group?.settings.keepSeconds ?? 0) * 1000;
 
 /** A member's number tells apart two memberships in the same space. */
 export const folderOf = (state: State): string => `${toHex(state.id)}-${state.self}`;
@@ -101,7 +106,8 @@ export class Archive {
 
   async head(): Promise<Head> {
     const file = await this.#store.get(this.folder, 'head');
-    check(file, 'not-found', 'This device no longer has the space.');
+    check(file, 'not-found', 'This device no longer has the space. If its data was deleted, '
+      + 'use the recovery words or a link.');
     return decode(file, reader => {
       check(reader.u8() === 1, 'unsupported', 'A later version of this app has stored the space. Update the app.');
       return {
@@ -118,12 +124,24 @@ export class Archive {
       flag(head.isRestored), list(head.obsolete), flag(!!head.pending), ...head.pending ? [bytes(head.pending)] : []));
   }
 
-  async commit(before: Head, head: Head, read: readonly Item[], received: readonly Kept[], now: number): Promise<void> {
+  async commit(
+    before: Head, head: Head, read: readonly Item[], received: readonly Kept[], now: TwoClocks,
+  ): Promise<void> {
     const [from, floor] = [nextOf(before.state), floorOf(head)];
     await this.#append(items, from, read.filter(item => item.position >= floor));
     await this.#append(kept, from, received);
     await this.save(head);
-    if (floor > floorOf(before) || fileStart(nextOf(head.state)) > from) await this.#prune(floor, now);
+    if (floor > floorOf(before) || fileStart(nextOf(head.state)) > from) await this.prune(head, now);
+  }
+
+  /** Like `items`, with those that a chat keeps below the floor, which rests on another device's clock. */
+  async *history(head: Head, from: number): AsyncGenerator<Item> {
+    const [start, end] = [Math.max(from, head.first), floorOf(head)];
+    for (const file of start < end ? await this.#files(items.prefix) : []) {
+      if (file.position + fileEntries <= start || file.position >= end) continue;
+      yield* (await this.#load(items, file.position)).filter(({ position }) => position >= start && position < end);
+    }
+    yield* this.items(head, from);
   }
 
   /** The untrimmed items from a position on. */
@@ -134,7 +152,7 @@ export class Archive {
       const found = (await this.#load(items, file)).filter(({ position }) => position >= start && position < end);
       const [low, high] = [Math.max(start, file), Math.min(end, file + fileEntries)];
       // A reader without the lock may find that newer entries have trimmed some.
-      check(found.length === high - low || floorOf(await this.head()) > low, 'damaged',
+      check(found.length === high - low || isTrimmed(await this.head(), low), 'damaged',
         `This device has lost its copy of an entry from ${low} on. Erase its keys, and use the recovery words.`);
       yield* found;
     }
@@ -150,6 +168,16 @@ export class Archive {
 
   putPart(position: number, hash: Bytes, part: Bytes): Promise<void> {
     return this.#store.put(this.folder, `part-${position}-${toHex(hash)}`, part);
+  }
+
+  /** Drops the items that are no longer needed, entries that are a week old, and the parts that neither needs. */
+  async prune(head: Head, now: TwoClocks): Promise<void> {
+    await this.#dropBelow(kept, await expiredEnd(this.#all(kept), now, week));
+    await this.#dropBelow(items, keepOf(head) > 0 ? head.first : floorOf(head));
+    const oldest = (await this.#all(kept).next()).value?.position ?? Infinity;
+    for (const { name, position } of await this.#files('part')) {
+      if (position < Math.min(floorOf(head), oldest)) await this.#store.delete(this.folder, name);
+    }
   }
 
   async #load<T>(series: Series<T>, start: number): Promise<T[]> {
@@ -171,27 +199,22 @@ export class Archive {
     for (const [start, file] of files) await this.#write(series, start, file);
   }
 
-  /** Drops trimmed items, entries that are a week old, and the parts that neither needs. */
-  async #prune(floor: number, now: number): Promise<void> {
-    const files = (await this.#store.names(this.folder))
-      .map(name => ({ name, prefix: name.split('-')[0], position: Number(name.split('-')[1]) }))
-      .filter(file => file.name !== 'head')
-      .toSorted((a, b) => a.position - b.position);
-    let oldestKept = Infinity;
-    for (const { name, position } of files.filter(file => file.prefix === kept.prefix)) {
-      const all = await this.#load(kept, position);
-      oldestKept = all.find(one => now - one.received < week)?.position ?? Infinity;
-      const young = all.filter(one => one.position >= oldestKept);
-      if (young.length > 0 && young.length < all.length) await this.#write(kept, position, young);
-      if (oldestKept < Infinity) break;
-      await this.#store.delete(this.folder, name);
-    }
-    for (const { name, prefix, position } of files.filter(file => file.position < floor)) {
-      if (prefix === items.prefix && position === fileStart(floor)) {
-        await this.#write(items, position, (await this.#load(items, position)).filter(item => item.position >= floor));
-      } else if (prefix === items.prefix || (prefix === 'part' && position < oldestKept)) {
-        await this.#store.delete(this.folder, name);
-      }
+  /** In the order of their positions. */
+  async #files(prefix: string): Promise<{ name: string; position: number }[]> {
+    return (await this.#store.names(this.folder)).filter(name => name.startsWith(`${prefix}-`))
+      .map(name => ({ name, position: Number(name.split('-')[1]) })).toSorted((a, b) => a.position - b.position);
+  }
+
+  async *#all<T>(series: Series<T>): AsyncGenerator<T> {
+    for (const { position } of await this.#files(series.prefix)) yield* await this.#load(series, position);
+  }
+
+  async #dropBelow<T extends { position: number }>(series: Series<T>, end: number): Promise<void> {
+    for (const { name, position } of (await this.#files(series.prefix)).filter(file => file.position < end)) {
+      const all = position === fileStart(end) ? await this.#load(series, position) : [];
+      const rest = all.filter(one => one.position >= end);
+      if (rest.length === 0) await this.#store.delete(this.folder, name);
+      else if (rest.length < all.length) await this.#write(series, position, rest);
     }
   }
 }

@@ -3,26 +3,45 @@ import { check } from '../core/errors.js';
 import type { Store } from './store.js';
 
 const range = (folder: string) => IDBKeyRange.bound([folder], [folder, []]);
+const connectionErrors = new Set(['InvalidStateError', 'UnknownError', 'AbortError']);
+
+const connect = (name: string) => new Promise<IDBDatabase>((resolve, reject) => {
+  const opening = indexedDB.open(name, 1);
+  opening.addEventListener('upgradeneeded', () => opening.result.createObjectStore('files'));
+  opening.addEventListener('error', () => reject(opening.error));
+  opening.addEventListener('success', () => {
+    opening.result.addEventListener('versionchange', () => opening.result.close());
+    resolve(opening.result);
+  });
+});
+
+const transact = <T>(database: IDBDatabase, mode: IDBTransactionMode, work: (files: IDBObjectStore) => IDBRequest<T>) =>
+  new Promise<T>((resolve, reject) => {
+    const transaction = database.transaction('files', mode, { durability: 'strict' });
+    const request = work(transaction.objectStore('files'));
+    transaction.addEventListener('complete', () => resolve(request.result));
+    transaction.addEventListener('abort', () => reject(transaction.error));
+  });
 
 /** An IndexedDB database, which all tabs of the origin share under Web Locks. */
 export async function openBrowserStore(name: string): Promise<Store> {
   check(globalThis.isSecureContext, 'unsupported', 'Private spaces need a page that is served over HTTPS.');
   const prefix = `quil-private/${name}`;
-  const database = await new Promise<IDBDatabase>((resolve, reject) => {
-    const opening = indexedDB.open(prefix, 1);
-    opening.addEventListener('upgradeneeded', () => opening.result.createObjectStore('files'));
-    opening.addEventListener('success', () => resolve(opening.result));
-    opening.addEventListener('error', () => reject(opening.error));
-  });
-  database.addEventListener('versionchange', () => database.close());
+  let database: Promise<IDBDatabase> | undefined = connect(prefix);
+  await database;
 
-  const run = <T>(mode: IDBTransactionMode, work: (files: IDBObjectStore) => IDBRequest<T>) =>
-    new Promise<T>((resolve, reject) => {
-      const transaction = database.transaction('files', mode, { durability: 'strict' });
-      const request = work(transaction.objectStore('files'));
-      transaction.addEventListener('complete', () => resolve(request.result));
-      transaction.addEventListener('abort', () => reject(transaction.error));
-    });
+  /** A browser may close the connection at any time, as Safari does in a background tab. All work can be repeated. */
+  async function run<T>(mode: IDBTransactionMode, work: (files: IDBObjectStore) => IDBRequest<T>): Promise<T> {
+    const used = database;
+    check(used, 'locked', 'The client has been closed.');
+    try {
+      return await transact(await used, mode, work);
+    } catch (error) {
+      if (!(error instanceof DOMException) || !connectionErrors.has(error.name) || !database) throw error;
+      if (database === used) database = used.then(old => old.close(), () => {}).then(() => connect(prefix));
+      return transact(await database, mode, work);
+    }
+  }
 
   return {
     get: (folder, file) => run<Bytes | undefined>('readonly', files => files.get([folder, file])),
@@ -33,6 +52,11 @@ export async function openBrowserStore(name: string): Promise<Store> {
       (await run('readonly', files => files.getAllKeys(range(folder)))).map(key => (key as [string, string])[1]),
     clear: folder => run('readwrite', files => folder === undefined ? files.clear() : files.delete(range(folder))),
     lock: async (lock, work, signal) => await navigator.locks.request(`${prefix}/${lock}`, { signal }, work),
-    close: async () => database.close(),
+    persist: async () => await navigator.storage?.persist?.().catch(() => false) ?? false,
+    async close() {
+      const used = database;
+      database = undefined;
+      await used?.then(old => old.close(), () => {});
+    },
   };
 }

@@ -1,16 +1,18 @@
-import { type Bytes, fromUtf8, utf8 } from '../core/bytes.js';
+import { type Bytes, fromUtf8, utf8, zeros } from '../core/bytes.js';
 import { DataType, inlineBytesMax } from '../core/entry.js';
 import { check, SpaceError } from '../core/errors.js';
 import { nextOf } from '../core/state.js';
-import type { Head, Item } from './archive.js';
+import { expiredEnd, hasExpired, hides } from '../core/time.js';
+import { floorOf, type Head, type Item, keepOf } from './archive.js';
 import { PrivateSpace } from './space.js';
+import type { Draft } from './writer.js';
 
 export interface Message {
   readonly position: number;
   /** The author's name. A later member can get the name of a removed one. */
   readonly from: string;
   readonly isOwn: boolean;
-  /** By the author's clock. */
+  /** By the author's clock, or the relay's if that was later. */
   readonly time: Date;
   /** Missing if the message was sent as bytes. */
   readonly text: string | undefined;
@@ -23,9 +25,12 @@ export class PrivateChat extends PrivateSpace {
     const isText = typeof message === 'string';
     const data = { type: isText ? DataType.text : DataType.bytes, content: isText ? utf8(message) : message };
     check(data.content.length <= inlineBytesMax, 'too-large', 'A message has at most 64 KiB. Split it.');
-    const position = await this.log.write((writer, replica) =>
-      writer.append(async () => ({ ...data, floor: await this.#floor(replica.head) })));
-    return position as number;
+    return await this.#append(async head => ({ ...data, floor: await this.#floor(head) })) as number;
+  }
+
+  override async sync(): Promise<void> {
+    await super.sync();
+    await this.#trim();
   }
 
   /** The messages that this device has, from a position on. It sends no request. */
@@ -42,12 +47,17 @@ export class PrivateChat extends PrivateSpace {
     for await (const head of this.heads(options.signal)) {
       yield* this.#messages(head, from);
       from = Math.max(from, nextOf(head.state));
+      await this.#trim();
     }
   }
 
   async *#messages(head: Head, from: number): AsyncGenerator<Message> {
-    for await (const item of this.log.archive.items(head, from)) {
-      const message = item.isData && this.#message(item, head.state.self);
+    const [{ now }, keep] = [this.log.context.relay, keepOf(head)];
+    const isHidden = (item: Item) => keep > 0
+      && (hides(now, item, keep) || (item.position < floorOf(head) && hasExpired(now, item, keep) === undefined));
+    for await (const item of this.log.archive.history(head, from)) {
+      if (!item.isData || item.type === DataType.trim || isHidden(item)) continue;
+      const message = this.#message(item, head.state.self);
       if (message) yield message;
     }
   }
@@ -65,15 +75,38 @@ export class PrivateChat extends PrivateSpace {
     }
   }
 
-  /** Passes the entries that are older than the keep. A date in the future does not hold an entry back. */
-  async #floor(head: Head): Promise<number | undefined> {
-    const keep = (head.state.group?.settings.keepSeconds ?? 0) * 1000;
-    if (keep === 0) return undefined;
-    let floor: number | undefined;
-    for await (const { position, time, received } of this.log.archive.items(head, 0)) {
-      if (this.log.context.environment.now() - Math.min(time, received) <= keep) break;
-      floor = position + 1;
-    }
-    return floor;
+  /** Passes the entries that have expired by both clocks. */
+  async #floor(head: Head): Promise<number> {
+    const { archive, relay } = this.log.context;
+    const end = keepOf(head) > 0 ? await expiredEnd(archive.items(head, 0), relay.now, keepOf(head)) : 0;
+    return Math.max(end, floorOf(head));
+  }
+
+  /** Lets the relay delete the messages once all have expired, since nobody may ever write again. */
+  async #trim(): Promise<void> {
+    const draft = async (head: Head): Promise<Draft | undefined> => {
+      const floor = await this.#floor(head);
+      if (floor === floorOf(head)) return undefined;
+      let end = 0;
+      for await (const item of this.log.archive.items(head, 0)) {
+        if (item.isData && item.type !== DataType.trim) end = item.position + 1;
+        if (end > floor) break;
+      }
+      return end > 0 && end <= floor ? { type: DataType.trim, content: zeros(0), floor } : undefined;
+    };
+    if (!await draft(await this.log.archive.head())) return;
+    await this.#append(draft).catch((error: unknown) => {
+      if (!(error instanceof SpaceError)) throw error;
+      this.log.context.environment.notice(`The relay still has expired messages of '${this.name}'. ${error.message}`);
+    });
+  }
+
+  #append(draft: (head: Head) => Promise<Draft | undefined>): Promise<number | undefined> {
+    return this.log.write(async (writer, replica) => {
+      const position = await writer.append(() => draft(replica.head));
+      // The entry is written, so this must not fail. The next synchronization repeats it.
+      await replica.expire().catch(() => {});
+      return position;
+    });
   }
 }

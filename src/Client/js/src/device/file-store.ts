@@ -1,10 +1,12 @@
-import { createHash, randomBytes } from 'node:crypto';
-import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
+import { createHash } from 'node:crypto';
+import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type Bytes, equal } from '../core/bytes.js';
+import { DatabaseSync } from 'node:sqlite';
+import { type Bytes, equal, zeros } from '../core/bytes.js';
 import { check, SpaceError } from '../core/errors.js';
-import { Locks, type Store } from './store.js';
+import { Locks, type Store, unusedMark } from './store.js';
+
+const sqliteBusy = 5;
 
 const checksum = (value: Bytes): Bytes => createHash('sha256').update(value).digest();
 const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code;
@@ -17,15 +19,15 @@ function ifMissing(error: unknown): undefined {
 export async function openFileStore(path: string): Promise<Store> {
   const root = resolve(path, 'quil-private');
   const data = join(root, 'data');
-  const lockFile = await takeLock(join(root, 'locks'));
+  const isNew = (await mkdir(root, { recursive: true, mode: 0o700 }) ?? root) !== root;
+  const held = takeLock(join(root, 'lock'));
   const locks = new Locks();
-  let isOpen = true;
   const pathOf = (...names: string[]) => {
-    check(isOpen, 'locked', 'The client has been closed.');
+    check(held.isOpen, 'locked', 'The client has been closed.');
     return join(data, ...names);
   };
 
-  return {
+  const store: Store = {
     async get(folder, name) {
       const file = await readFile(pathOf(folder, name)).catch(ifMissing);
       if (!file) return undefined;
@@ -44,11 +46,11 @@ export async function openFileStore(path: string): Promise<Store> {
     names: async folder => (await readdir(pathOf(folder)).catch(ifMissing) ?? []).filter(name => !name.startsWith('.')),
     clear: async (folder = '') => rm(pathOf(folder), { recursive: true, force: true }),
     lock: (name, work, signal) => locks.run(name, work, signal),
-    async close() {
-      isOpen = false;
-      await rm(lockFile, { force: true });
-    },
+    persist: async () => true,
+    close: async () => held[Symbol.dispose](),
   };
+  if (isNew) await store.put(...unusedMark, zeros(0));
+  return store;
 }
 
 async function flush(...folders: string[]): Promise<void> {
@@ -59,31 +61,15 @@ async function flush(...folders: string[]): Promise<void> {
   }
 }
 
-/** Node.js cannot lock a file. So each client announces itself, and then yields to any other that is alive. */
-async function takeLock(folder: string): Promise<string> {
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  const own = join(folder, `${process.pid}-${randomBytes(8).toString('hex')}-${encodeURIComponent(hostname())}`);
-  await writeFile(own, '');
-  for (const name of await readdir(folder)) {
-    const [, pid, host] = /^(\d+)-\w+-(.*)$/.exec(name) ?? [];
-    const file = join(folder, name);
-    if (file === own || !pid) continue;
-    if (host !== encodeURIComponent(hostname()) || await isAlive(Number(pid), file)) {
-      await rm(own);
-      throw new SpaceError('locked', `Process ${pid} on ${host} uses these keys. If it has ended, delete ${file}.`);
-    }
-    await rm(file, { force: true });
-  }
-  return own;
-}
-
-async function isAlive(pid: number, lockFile: string): Promise<boolean> {
-  // A restarted container gives its process the same id.
-  const started = Date.now() - process.uptime() * 1000;
-  if (pid === process.pid) return ((await stat(lockFile).catch(ifMissing))?.mtimeMs ?? 0) >= started;
+/** Node.js has no call that locks a file, but its SQLite takes a lock which ends with the process. */
+function takeLock(file: string): DatabaseSync {
+  const lock = new DatabaseSync(file);
   try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return codeOf(error) !== 'ESRCH';
+    lock.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
+    return lock;
+  } catch (cause) {
+    lock.close();
+    if ((cause as { errcode?: number }).errcode !== sqliteBusy) throw cause;
+    throw new SpaceError('locked', `Another client uses the keys beside ${file}. Close it first.`, { cause });
   }
 }

@@ -83,7 +83,8 @@ export class Log {
       await this.locked(async replica => {
         if (nextOf(replica.head.state) === from) await replica.sync(page);
       });
-      if (page?.entries.length === 0) await environment.pause(Math.max(0, began + 1000 - environment.now()), signal);
+      const waited = Math.abs(environment.now() - began);
+      if (page?.entries.length === 0) await environment.pause(Math.max(0, 1000 - waited), signal);
     }, signal);
   }
 }

@@ -4,6 +4,7 @@ import { hash, sign, signingKey, tag } from '../core/crypto.js';
 import { entryBytesMax } from '../core/entry.js';
 import { check, hasCode, relayCodes, SpaceError } from '../core/errors.js';
 import { collect, partBytesMax, partHash } from '../core/parts.js';
+import { type Stated, tolerance, twoClocks, type TwoClocks } from '../core/time.js';
 import { backoff, type Environment } from './environment.js';
 
 const attemptsMax = 5;
@@ -55,6 +56,8 @@ export class Relay {
   readonly #base: string;
   readonly #environment: Environment;
   readonly #grant: Grant | undefined;
+  #stated: Stated | undefined;
+  #hasTold = false;
 
   constructor(url: string | URL, environment: Environment, grant?: Grant) {
     const parsed = URL.canParse(url) ? new URL(url) : undefined;
@@ -68,15 +71,21 @@ export class Relay {
     this.#grant = grant;
   }
 
+  /** The device's clock, beside the time that the relay has stated last. */
+  get now(): TwoClocks {
+    return twoClocks(this.#environment.now(), this.#stated);
+  }
+
   async read(id: Bytes, from: number, waitSeconds = 0, signal?: AbortSignal): Promise<Page> {
     const path = `${toHex(id)}?from=${from}&wait=${waitSeconds}`;
     return decodePage(await this.#call('GET', path, { answerMax: 4 * 2 ** 20, signal }));
   }
 
-  /** Any error but `unavailable` means that this call has not stored the entry. */
-  async append(id: Bytes, position: number, entry: Bytes): Promise<void> {
+  /** Any error but `unavailable` means that this call has not stored the entry. A full space takes a repair. */
+  async append(id: Bytes, position: number, entry: Bytes, isRepair = false): Promise<void> {
     const grant = position === 0 ? await this.#grant?.(`${toHex(id)}/0`) : undefined;
-    await this.#call('POST', toHex(id) + (grant ? `?grant=${encodeURIComponent(grant)}` : ''), { body: entry });
+    const query = grant ? `?grant=${encodeURIComponent(grant)}` : isRepair ? '?repair=true' : '';
+    await this.#call('POST', toHex(id) + query, { body: entry });
   }
 
   async deleteSpace(by: Authority, lastHash: Bytes): Promise<void> {
@@ -135,6 +144,7 @@ export class Relay {
         method, body: body && unshared(body), signal: stop.signal,
         cache: 'no-store', credentials: 'omit', redirect: 'error', referrerPolicy: 'no-referrer',
       });
+      if (response.ok) this.#hear(Date.parse(response.headers.get('date') ?? ''));
       const answer = !response.body ? zeros(0) : await collect(response.body, Math.max(answerMax, 16_384), () => {
         clearTimeout(timer);
         timer = setTimeout(abort, silenceMax);
@@ -149,6 +159,16 @@ export class Relay {
       clearTimeout(timer);
       signal?.removeEventListener('abort', abort);
     }
+  }
+
+  #hear(time: number): void {
+    if (Number.isNaN(time)) return;
+    const own = this.#environment.now();
+    this.#stated = { time, lead: time - own };
+    if (Math.abs(time - own) <= tolerance || this.#hasTold) return;
+    this.#hasTold = true;
+    this.#environment.notice(`This device's clock says ${new Date(own).toUTCString()}, but the relay's `
+      + `${new Date(time).toUTCString()}. Correct the clock and the time zone, or tell the relay's operator.`);
   }
 
   #refusal({ status }: Response, answer: Bytes | undefined): SpaceError {

@@ -5,8 +5,9 @@ import { check, hasCode, ignore, SpaceError } from '../core/errors.js';
 import { checkPart } from '../core/parts.js';
 import { type Reading, readEntry } from '../core/reading.js';
 import { isSettled, nextOf, type OpenState, seedsMax, type State } from '../core/state.js';
+import { expiredEnd } from '../core/time.js';
 import type { Exposure } from '../core/writing.js';
-import type { Archive, Head, Item, Kept } from './archive.js';
+import { type Archive, floorOf, type Head, type Item, keepOf, type Kept } from './archive.js';
 import type { Environment } from './environment.js';
 import type { Authority, Page, Relay } from './relay.js';
 
@@ -73,14 +74,26 @@ export class Replica {
   async sync(first?: Page): Promise<void> {
     await this.#readOn(first);
     if (this.#head.pending) await this.#resume(this.#head.pending);
+    await this.expire();
     checkMembership(this.#head);
   }
 
+  /** Erases a chat's expired messages. A member keeps those above the floor, in order to raise it later. */
+  async expire(): Promise<void> {
+    const [head, { archive, relay }] = [this.#head, this.context];
+    if (keepOf(head) === 0) return;
+    const end = await expiredEnd(archive.history(head, 0), relay.now, keepOf(head), floorOf(head));
+    const first = head.status === 'member' ? Math.min(end, floorOf(head)) : end;
+    if (first > head.first) await this.save({ first });
+    await archive.prune(this.#head, relay.now);
+  }
+
   /** Returns whether the log has the entry, or else another one at its position. */
-  async deliver(entry: Bytes, isFirstAttempt = true): Promise<boolean> {
+  async deliver(entry: Bytes, isFirstAttempt = true, isRepair = !isFirstAttempt): Promise<boolean> {
     const { kind, position } = decodeEntry(entry).header;
     if (isFirstAttempt && kind === 'data') await this.save({ pending: entry });
-    const failure = await this.context.relay.append(this.#head.state.id, position, entry).catch((e: unknown) => e);
+    const failure = await this.context.relay.append(this.#head.state.id, position, entry, isRepair)
+      .catch((error: unknown) => error);
     const isRefused = isFirstAttempt && !!failure && !hasCode(failure, 'unavailable');
     // Any other error than an unknown outcome would invite the caller to write again.
     const unknown = (cause: unknown): never => {
@@ -208,8 +221,8 @@ export class Replica {
 
   /** Stores the entries up to the first fault, if they leave the state settled. */
   async #absorb(batch: Batch, entries: readonly Bytes[], claimedFloor: number): Promise<void> {
-    const { archive, environment } = this.context;
-    const received = environment.now();
+    const { archive, relay: { now } } = this.context;
+    const received = now.latest;
     try {
       for (const entry of entries) {
         const before = batch.head;
@@ -232,7 +245,7 @@ export class Replica {
       }
     } finally {
       if (batch.kept.length > 0 && (isSettled(batch.head.state) || batch.head.status !== 'member')) {
-        await archive.commit(this.#head, batch.head, batch.items.splice(0), batch.kept.splice(0), received);
+        await archive.commit(this.#head, batch.head, batch.items.splice(0), batch.kept.splice(0), now);
         this.#head = batch.head;
       }
     }
@@ -268,7 +281,7 @@ export class Replica {
           if (!part) throw lost;
           await relay.putPart({ id, writer: kept.writer }, part);
         }
-        await relay.append(id, position, kept.entry);
+        await relay.append(id, position, kept.entry, true);
       } catch (error) {
         if (hasCode(error, 'conflict', 'stale-key')) return;
         throw error;

@@ -2,6 +2,7 @@
 import { zeros } from '../core/bytes.js';
 import { check, hasCode, SpaceError } from '../core/errors.js';
 import { checkName, type Settings, type Use } from '../core/members.js';
+import { trimName } from '../core/names.js';
 import type { State } from '../core/state.js';
 import { openWelcome, parseLink, type Ticket, welcomeName } from '../core/welcome.js';
 import { writeCreation } from '../core/writing.js';
@@ -32,7 +33,7 @@ export async function openLog(connection: Connection, state: State, keyring?: Ke
 /** A crash after this leaves an empty space on the relay, of which nobody knows. */
 export async function createSpace(connection: Connection, settings: Settings, creator: string): Promise<State> {
   const { environment, relay } = connection;
-  const { entry, start } = await writeCreation(settings, creator, environment.now(), environment.random);
+  const { entry, start } = await writeCreation(settings, trimName(creator), relay.now.latest, environment.random);
   await relay.append(start.id, 0, entry);
   return start;
 }
@@ -78,7 +79,7 @@ function finish({ environment, relay }: Connection, { archive }: Log): Promise<v
 
 /** Returns the recovery words. */
 export async function createUser(connection: Connection, device: string): Promise<string> {
-  check(device !== wordsName, 'invalid', `A device cannot be called '${wordsName}'.`);
+  check(trimName(device) !== wordsName, 'invalid', `A device cannot be called '${wordsName}'.`);
   const settings = { use: 'personal', forgetful: false, keepSeconds: 0, name: 'personal' } as const;
   const log = await openLog(connection, await createSpace(connection, settings, device));
   const words = await new PersonalSpace(log).replaceWords();
@@ -92,7 +93,8 @@ export async function linkDevice(connection: Connection, link: string): Promise<
   await finish(connection, log);
 }
 
-export async function recoverDevice(connection: Connection, ticket: Ticket, device: string): Promise<void> {
+export async function recoverDevice(connection: Connection, ticket: Ticket, typed: string): Promise<void> {
+  const device = trimName(typed);
   checkName(device);
   // The seed of the words never reaches the device's store.
   const inMemory = { ...connection, environment: { ...connection.environment, store: new MemoryStore() } };
@@ -101,7 +103,7 @@ export async function recoverDevice(connection: Connection, ticket: Ticket, devi
   const state = await asWords.write((writer, replica) => {
     const taken = new Set(replica.state.group.members.map(member => member.name));
     let name = device;
-    for (let number = 2; taken.has(name); number++) name = `${device} ${number}`;
+    for (let number = 2; taken.has(name); number++) name = `${Array.from(device).slice(0, 24).join('')} ${number}`;
     return writer.add({ standing: 'active', admin: true, name, welcome: zeros(32) });
   });
   await finish(connection, await openLog(connection, state));

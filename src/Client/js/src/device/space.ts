@@ -2,10 +2,11 @@
 import { toHex } from '../core/bytes.js';
 import { fingerprint } from '../core/crypto.js';
 import { check, ignore } from '../core/errors.js';
-import type { Member, Standing } from '../core/members.js';
-import type { OpenState } from '../core/state.js';
+import type { Standing } from '../core/members.js';
+import { formatName, trimName } from '../core/names.js';
 import { formatLink, type Ticket } from '../core/welcome.js';
 import type { Log } from './log.js';
+import type { Replica } from './replica.js';
 
 export interface MemberInfo {
   readonly name: string;
@@ -45,20 +46,38 @@ export async function rosterOf(log: Log): Promise<Roster> {
 }
 
 export async function invite(
-  log: Log, purpose: Ticket['purpose'], name: string, admin: boolean, page: string | undefined,
+  log: Log, purpose: Ticket['purpose'], typed: string, admin: boolean, page: string | undefined,
 ): Promise<string> {
   const ticket = { purpose, secret: log.context.environment.random(32) };
-  await log.write(writer => writer.invite(ticket, name, admin));
+  const name = trimName(typed);
+  await log.write(async (writer, replica) => {
+    // Another spelling may mean another person, whose link must not be cancelled.
+    if (name !== typed) await replica.sync();
+    check(name === typed || !replica.state.group.members.some(member => member.name === name), 'refused',
+      `A member is already called '${name}'. Choose another name, or remove that member.`);
+    await writer.invite(ticket, name, admin);
+  });
   return formatLink(ticket, log.context.relay.url, page);
 }
 
-export function remove(log: Log, name: string): Promise<void> {
-  const named = ({ group }: OpenState): Member | undefined => group.members.find(member => member.name === name);
+/** The member with this fingerprint, else with this name, else with the name that an invitation would make of it. */
+async function find({ state: { group: { members } }, head, context }: Replica, typed: string) {
+  const prints = await Promise.all(members.map(member => fingerprint(member.keys)));
+  const exact = members[prints.indexOf(typed)] ?? members.find(member => member.name === typed)
+    ?? members.find(member => formatName(member.name) === typed);
+  const similar = members.find(member => member.name === trimName(typed) && member.standing !== 'permanent');
+  if (exact || !similar) return exact;
+  // A former member may have had exactly this name.
+  for await (const { authorName } of context.archive.history(head, 0)) if (authorName === typed) return undefined;
+  return similar;
+}
+
+export function remove(log: Log, typed: string): Promise<void> {
   return log.write(async (writer, replica) => {
     await replica.sync();
-    const member = named(replica.state)?.number;
-    check(member !== undefined, 'not-found', `No member is called '${name}'.`);
-    await writer.change(state => named(state)?.number === member ? { type: 'remove', member } : undefined);
+    const member = await find(replica, typed);
+    check(member, 'not-found', `No member is called '${typed}'. Give the exact name or the fingerprint.`);
+    await writer.removeAll(({ number }) => number === member.number);
   });
 }
 
@@ -90,7 +109,7 @@ export abstract class PrivateSpace {
     return invite(this.log, 'join', name, options.admin ?? false, this.#owner.page);
   }
 
-  /** Removes a member, or withdraws an invitation. */
+  /** Removes a member, or withdraws an invitation. It takes a name or a fingerprint. */
   remove(name: string): Promise<void> {
     return remove(this.log, name);
   }

@@ -10,8 +10,13 @@ export interface Store {
   clear(folder?: string): Promise<void>;
   /** Excludes all others who use this store. It is not reentrant. The signal ends only the wait. */
   lock<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+  /** Asks that nothing but the user deletes the files, and returns the answer. */
+  persist(): Promise<boolean>;
   close(): Promise<void>;
 }
+
+/** A store has this file from the creation of its folder until it has keys. It cannot have lost any before. */
+export const unusedMark = ['device', 'unused'] as const;
 
 /** Locks within one process, granted in the order of their requests. */
 export class Locks {
@@ -60,6 +65,10 @@ export class MemoryStore implements Store {
 
   lock<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     return this.#locks.run(name, work, signal);
+  }
+
+  async persist(): Promise<boolean> {
+    return true;
   }
 
   async close(): Promise<void> {}

@@ -6,13 +6,17 @@ import type { Change, Group, Member } from '../core/members.js';
 import { partHash } from '../core/parts.js';
 import { readEntry } from '../core/reading.js';
 import { isSettled, type OpenState, seedsMax, type State } from '../core/state.js';
+import { dateAfter } from '../core/time.js';
 import { invitationEpochsMax, sealWelcome, stateOfNewcomer, type Ticket, welcomeName } from '../core/welcome.js';
 import { currentSeed, type Data, dueChange, type Intent, writeChange, writeData } from '../core/writing.js';
 import { backoff } from './environment.js';
 import { asRepeatable, type Replica } from './replica.js';
 
 /** A data entry, with its parts in place of their hashes. */
-export type Draft = Data;
+export interface Draft extends Data {
+  /** Whether a full space should take it. */
+  readonly isRepair?: boolean;
+}
 
 const hasWelcome = (group: Group, name: Bytes) => group.members.some(member => equal(member.welcome, name));
 
@@ -35,7 +39,7 @@ export class Writer {
 
   /** Returns the entry's position, or undefined if `build` has nothing to write. */
   async append(build: (state: OpenState) => Promise<Draft | undefined>): Promise<number | undefined> {
-    const { archive, environment } = this.#replica.context;
+    const { archive, environment, relay } = this.#replica.context;
     await this.#replica.sync();
     for (;;) {
       await this.#upkeep();
@@ -46,9 +50,11 @@ export class Writer {
       const hashes = await this.#upload(draft);
       if (this.#replica.state.cursor.next !== position) continue;
       const data = { ...draft, parts: hashes };
-      const entry = await writeData(this.#replica.state, data, environment.now(), environment.random);
+      const { state } = this.#replica;
+      const date = dateAfter(relay.now, Math.min(...state.group.members.map(member => member.keysTime)));
+      const entry = await writeData(state, data, date, environment.random);
       try {
-        if (!await this.#deliver(entry)) continue;
+        if (!await this.#deliver(entry, draft.isRepair)) continue;
       } catch (error) {
         // The relay keeps unused parts only for a while.
         if (!hasCode(error, 'missing-part') || !wasUploaded) throw error;
@@ -112,8 +118,8 @@ export class Writer {
 
   /** Returns true if none is due. */
   async #makeDueChange(): Promise<boolean> {
-    const { state, context: { environment, keyring } } = this.#replica;
-    const due = dueChange(state, await keyring?.exposureOf(await currentSeed(state)), environment.now());
+    const { state, context: { relay, keyring } } = this.#replica;
+    const due = dueChange(state, await keyring?.exposureOf(await currentSeed(state)), relay.now);
     if (due) await this.#tryChange(due);
     return !due;
   }
@@ -123,7 +129,7 @@ export class Writer {
     const { environment, relay } = replica.context;
     const change = intent.type === 'replace' ? { ...intent, keys: await this.#newKeys() } : intent;
     const { state } = replica;
-    const { entry, group, writer } = await writeChange(state, change, environment.now(), environment.random);
+    const { entry, group, writer } = await writeChange(state, change, relay.now.latest, environment.random);
     // Reading the entry proves that the other members will accept it.
     const { state: after, ends } = await readEntry(state, entry, 0);
     const obsolete = state.group.members.map(member => member.welcome)
@@ -175,9 +181,9 @@ export class Writer {
     return Promise.all(parts.map(partHash));
   }
 
-  async #deliver(entry: Bytes): Promise<boolean> {
+  async #deliver(entry: Bytes, isRepair = false): Promise<boolean> {
     const { environment } = this.#replica.context;
-    if (await this.#replica.deliver(entry)) return true;
+    if (await this.#replica.deliver(entry, true, isRepair)) return true;
     if (this.#conflicts++ > 0) await environment.pause(backoff(environment, this.#conflicts, 5, 250));
     await this.#replica.sync();
     return false;

@@ -17,8 +17,9 @@ export interface EngineQuad {
 interface EngineStore {
   add(quad: object): void;
   delete(quad: object): void;
-  load(text: string, options: { format: string }): void;
+  load(text: string, options: { format: string; lenient: boolean }): void;
   match(...terms: (object | null | undefined)[]): EngineQuad[];
+  update(update: string): void;
   query(query: string): boolean | string | Map<string, EngineTerm>[] | EngineQuad[];
 }
 
@@ -55,7 +56,7 @@ export function termOf(term: EngineTerm): Term {
 
 export class Dataset {
   readonly store: EngineStore;
-  /** How many statements Oxigraph has refused, and so hides from queries. */
+  /** How many statements have both a blank node and a term that Oxigraph refuses. Queries omit them. */
   hidden = 0;
   #size = { statements: 0, characters: 0 };
   readonly #scratch: EngineStore;
@@ -73,7 +74,12 @@ export class Dataset {
 
   apply(deleted: readonly Line[], inserted: readonly Line[]): void {
     const gone = deleted.filter(line => this.#delete(line));
-    for (const line of gone) this.#accepts(() => this.store.delete(quadOf(line)));
+    // Oxigraph loads some terms that it refuses elsewhere, so their statements can only be left out of a new load.
+    const isReloaded = !gone.every(line => this.#accepts(() => this.store.delete(quadOf(line))));
+    if (isReloaded) {
+      this.store.update('CLEAR ALL');
+      this.hidden = 0;
+    }
     // A remaining statement may have shared its place in the store with a deleted one.
     for (const key of new Set(gone.filter(line => isTyped(line[2])).map(keyOf))) {
       for (const object of this.#objectsAt(key).filter(isTyped)) {
@@ -82,7 +88,8 @@ export class Dataset {
     }
     const added = inserted.filter(line => this.#insert(line));
     this.#size = this.#sizeWith(gone, added);
-    for (let start = 0; start < added.length; start += batchLines) this.#load(added.slice(start, start + batchLines));
+    const fresh = isReloaded ? [...this.lines()] : added;
+    for (let start = 0; start < fresh.length; start += batchLines) this.#load(fresh.slice(start, start + batchLines));
   }
 
   sizeAfter(deleted: readonly Line[], inserted: readonly Line[]): { statements: number; characters: number } {
@@ -127,7 +134,7 @@ export class Dataset {
   #load(lines: readonly Line[]): void {
     const hasBlank = (line: Line) => line.some(term => term.startsWith('_'));
     const text = lines.filter(line => !hasBlank(line)).map(formatLine).join('');
-    const isLoaded = this.#accepts(() => this.store.load(text, { format: 'application/n-quads' }));
+    const isLoaded = this.#accepts(() => this.store.load(text, { format: 'application/n-quads', lenient: true }));
     for (const line of isLoaded ? lines.filter(hasBlank) : lines) {
       if (!this.#accepts(() => this.store.add(quadOf(line)))) this.hidden++;
     }

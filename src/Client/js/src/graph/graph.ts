@@ -1,5 +1,5 @@
 import { check, SpaceError } from '../core/errors.js';
-import { formatLine, type Statement, statement, type Term } from '../core/nquads.js';
+import { formatLine, type Quad, type Statement, statement, type Term } from '../core/nquads.js';
 import { type Dataset, defaultGraph, type EngineQuad, termOf } from './dataset.js';
 import { KeyValues } from './key-values.js';
 
@@ -8,8 +8,8 @@ export type Row = Readonly<Partial<Record<string, Term>>>;
 
 /** Deletions apply before insertions. */
 export interface Changes {
-  readonly delete?: Iterable<Statement>;
-  readonly insert?: Iterable<Statement>;
+  readonly delete?: Iterable<Quad>;
+  readonly insert?: Iterable<Quad>;
 }
 
 export interface Counts {

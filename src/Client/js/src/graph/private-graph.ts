@@ -2,7 +2,7 @@
 import { type Bytes, bytes, decode, equal, join, u64 } from '../core/bytes.js';
 import { DataType, inlineBytesMax } from '../core/entry.js';
 import { check, hasCode, SpaceError } from '../core/errors.js';
-import { encodeLines, parseLines, toLine } from '../core/nquads.js';
+import { checkInsertable, encodeLines, parseLines, toLine } from '../core/nquads.js';
 import { fromParts, toParts } from '../core/parts.js';
 import type { Item } from '../device/archive.js';
 import type { Replica } from '../device/replica.js';
@@ -74,6 +74,7 @@ export class PrivateGraph extends PrivateSpace {
         check(!(changes instanceof Promise), 'invalid', 'A transaction must not be asynchronous.');
         const lines = this.#view.dataset.difference(
           Array.from(changes.delete ?? [], toLine), Array.from(changes.insert ?? [], toLine));
+        lines.inserted.forEach(checkInsertable);
         counts = { deleted: lines.deleted.length, inserted: lines.inserted.length };
         if (counts.deleted + counts.inserted === 0) return undefined;
         const size = this.#view.dataset.sizeAfter(lines.deleted, lines.inserted);
@@ -82,7 +83,8 @@ export class PrivateGraph extends PrivateSpace {
         const [deleted, inserted] = [encodeLines(lines.deleted), encodeLines(lines.inserted)];
         // The same draft keeps its uploaded parts.
         if (!last || !equal(last.deleted, deleted) || !equal(last.inserted, inserted)) {
-          last = { deleted, inserted, draft: requireRoom(replica, await this.#draft(id, deleted, inserted)) };
+          const draft = { ...await this.#draft(id, deleted, inserted), isRepair: inserted.length < deleted.length };
+          last = { deleted, inserted, draft: requireRoom(replica, draft) };
         }
         return last.draft;
       });
@@ -90,7 +92,10 @@ export class PrivateGraph extends PrivateSpace {
         if (!hasCode(error, 'full') || !await this.#trySnapshot(writer, replica, true)) throw error;
         return append();
       });
-      if (position !== undefined) await this.#trySnapshot(writer, replica, false);
+      // Only a snapshot frees what was deleted.
+      const { bytesUsed, bytesAllowed } = replica.usage;
+      const frees = !!last?.draft.isRepair && bytesUsed + last.deleted.length + 1024 > bytesAllowed;
+      if (position !== undefined) await this.#trySnapshot(writer, replica, frees);
       return counts;
     });
   }
@@ -180,9 +185,9 @@ export class PrivateGraph extends PrivateSpace {
   }
 
   #reportHidden({ hidden }: Dataset, before: number): void {
-    if (hidden === before) return;
+    if (hidden <= before) return;
     this.log.context.environment.notice(
-      `Queries omit ${hidden - before} statements of '${this.name}', whose IRIs or languages Oxigraph refuses.`);
+      `Queries omit ${hidden - before} statements of '${this.name}', which Oxigraph cannot hold.`);
   }
 
   #emptyView(floor: number): View {
@@ -194,7 +199,8 @@ export class PrivateGraph extends PrivateSpace {
 /** The relay would take the parts, refuse their entry, and count them until they expire. */
 function requireRoom({ usage: { bytesUsed, bytesAllowed } }: Replica, update: Draft): Draft {
   const size = (update.parts ?? []).reduce((sum, part) => sum + part.length, 0);
-  check(size === 0 || size <= bytesAllowed - bytesUsed, size > bytesAllowed ? 'too-large' : 'full',
+  const room = (update.isRepair ? 2 : 1) * bytesAllowed - bytesUsed;
+  check(size === 0 || size <= room, size > bytesAllowed && !update.isRepair ? 'too-large' : 'full',
     `This update is too large: it takes ${size} bytes, and the space has used ${bytesUsed} of its ${bytesAllowed}.`);
   return update;
 }
