@@ -87,7 +87,7 @@ def open_market(founder: Party, account: Party, holders: list[Party]) -> None:
     together(Party.start, holders)
     founder.quil("token", "claim")
     account.quil("account", "join", file, "--budget", 1)
-    together(lambda one: founder.quil("token", "transfer", one.token("address"), 2), [*holders, account])
+    together(lambda one: founder.quil("token", "transfer", one.token("address"), 2, "--yes"), [*holders, account])
     account.quil("storage", "code", "2/4")
     account.quil("fs", "mb", "docs")
     (account.home / "before").write_text(os.urandom(1 << 16).hex())
@@ -111,7 +111,7 @@ def vote(founder: Party, early: Party, late: Party) -> None:
 
 def use_previous_release(account: Party, payer: Party) -> None:
     paid = account.until("rent", "storage/status", lambda view: view["market"]["paidUnits"])
-    payer.quil("token", "transfer", account.token("address"), 0.2)
+    payer.quil("token", "transfer", account.token("address"), 0.2, "--yes")
     account.until("more rent", "storage/status", lambda view: int(view["market"]["paidUnits"]) > int(paid))
     require(account.quil("fs", "cat", "docs/before") == (account.home / "before").read_text(), "the object differs")
     say("holders and the account of the previous release still prove, pay and read")

@@ -35,7 +35,7 @@ add_holder() {
 
 pay() { # payer, payee, amount
   wait_for "$2 to read the market" get "$2" market/token .address
-  quietly q "$1" token transfer "$(cat "$work/last")" "$3"
+  quietly q "$1" token transfer "$(cat "$work/last")" "$3" --yes
 }
 
 store() { # name, the number of objects so far

@@ -171,7 +171,7 @@ def use_wallet(windows: Windows, network: Network) -> None:
     network.quil("token", "claim", "--wait")
     network.quil("token", "transfer", windows.quil("wallet", "address").strip(), "3", "--wait")
     wait_for("the coin", lambda: "3.0000 QUIL" in windows.quil("wallet", "balance"))
-    windows.quil("wallet", "send", "7" * 64, "1", prints="final")
+    windows.quil("wallet", "send", "7" * 64, "1", "--yes", prints="final")
     windows.quil("wallet", "restore", "--market", "market.json", "--phrase-file", "words.txt", "--name", "copy")
     windows.quil("wallet", "history", "--name", "copy", prints="2.0000 QUIL")
 

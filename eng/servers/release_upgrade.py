@@ -72,7 +72,7 @@ class ReleaseUpgrade(GitDrill):
 
     @staticmethod
     def pay_bond(payer: Server, holder: Miner) -> None:
-        payer.run(f"quil token transfer {holder.wait_until('its address', 'neededUnits')['address']} 10 --wait")
+        payer.run(f"quil token transfer {holder.wait_until('its address', 'neededUnits')['address']} 10 --wait --yes")
         holder.wait_until("the bond", "bondUnits")
 
     def verify(self, servers: list[Server]) -> None:

@@ -127,7 +127,8 @@ class Payers(ApiClients):
             with self.connected(server, ADMIN_PORT) as connection:
                 return [one for one in list(self.tried) if self.is_paid(connection, one)] or ["none"]
         self.tried.append(query)
-        code, output = server.attempt(f"quil token transfer {self.payee_of(query)} {PAYMENT_UNITS / UNITS} --wait")
+        payee = self.payee_of(query)
+        code, output = server.attempt(f"quil token transfer {payee} {PAYMENT_UNITS / UNITS} --wait --yes")
         if code != 0:
             raise Unavailable(f"{server.address}: payment {query} ended with {code}: {output.strip()}")
         return []

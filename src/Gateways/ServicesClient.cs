@@ -4,6 +4,7 @@ using Akka.Actor;
 using QuilActors.Actors.Audit;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
@@ -24,6 +25,7 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
 
     readonly ConcurrentDictionary<string, (long Asked, Signer? Signer)> _signers = new(StringComparer.Ordinal);
     readonly KeyShelf _keyPairCache = new();
+    bool _saltsKeys;
 
     internal Account Account => account;
 
@@ -140,8 +142,10 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     {
         if (call.Input.Length > KeyWork.InputBytesMax)
             throw Input.Wrong("the request", $"at most {KeyWork.InputBytesMax} bytes");
+        // A level never falls.
+        _saltsKeys = _saltsKeys || await LevelAsync(cancel) >= ChainLevel.Defaults;
         var (questions, finish) = new KeyWork(call, signer, account, _keyPairCache, RandomNumberGenerator.GetBytes)
-            .Plan();
+        { SaltsKeys = _saltsKeys }.Plan();
         return finish(await Task.WhenAll(questions.Select(question => ask(question, cancel))));
     }
 }

@@ -13,6 +13,7 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Journal;
@@ -102,7 +103,8 @@ static class HolderNode
                 () => WalletAsync(holder, identity));
             var payTo = ports.Sale is { } sale && SaleSetup.PayTo(settings, sale.Market, identity.Address) is { } to
                 ? system.ActorOf(PayToActor.Props(
-                    new(to, sale.Market.Genesis, holder, payer, () => WalletAsync(holder, identity))), "pay-to")
+                    new(to, sale.Market.Genesis, holder, payer, () => WalletAsync(holder, identity))
+                    { HasChecksum = CoinAddress.HasChecksum(settings.Holder.PayTo!) }), "pay-to")
                 : null;
             await ServeAdminAsync(settings, system, validator, payer, async question =>
             {

@@ -8,7 +8,7 @@ sealed class MemoryAccountDisks : IAccountDisks
 {
     public SortedDictionary<Bytes32, MemoryHolderDisk> Disks { get; } = [];
 
-    public long FreeBytes => 1L << 40;
+    public long FreeBytes { get; set; } = 1L << 40;
 
     public bool IsLeaving { get; set; }
 

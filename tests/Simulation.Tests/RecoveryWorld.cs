@@ -12,6 +12,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
+using QuilActors.TestKit;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
@@ -27,7 +28,7 @@ sealed class RecoveryWorld : IDisposable
 
     public RecoveryWorld(
         ulong seed = 1, int members = 1, int intervalSeconds = 5, int level = ChainLevel.Highest, int holders = 5,
-        int dials = 2, int pieceBytes = 1_024, SimApps? apps = null)
+        int dials = 2, int pieceBytes = 1_024, SimApps? apps = null, MemoryHolderDisk? ownPieces = null)
     {
         // The built-in invariants assume one chain.
         World = World.Create(seed, new WorldOptions { BuiltIn = false });
@@ -39,6 +40,7 @@ sealed class RecoveryWorld : IDisposable
             ShardBits = 1,
             HasServices = true,
             Apps = apps,
+            OwnPieces = _ => ownPieces is null ? null : new(ownPieces),
             AdminTurn = TimeSpan.FromSeconds(2),
             Storage = StorageTuning.Devnet with
             {

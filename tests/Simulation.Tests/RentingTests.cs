@@ -205,6 +205,41 @@ public sealed class RentingTests
         Assert.Equal("one", sim.Get("a"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_account_leaves_with_its_money_once_its_data_is_deleted_or_taken_back(bool takesBack)
+    {
+        using var sim = new RecoveryWorld(intervalSeconds: 20, holders: 0, ownPieces: new());
+        var (market, key, leave) = (Open(sim), KeyOf(sim), new JoinMarket(null, 0));
+        Join(sim, market, key, 100 * Rent);
+        sim.Put("a", "one");
+        Until(sim, "released", status => status.StripedBytes > 0 && sim.Member.Blobs.Deleted.Count > 0);
+        sim.Backup();
+        Assert.Equal(StorageRefusal.Conflict, sim.Storage<StorageRefused>(leave).Kind);
+
+        if (takesBack)
+        {
+            sim.Storage<StorageStatusView>(new AddHolder($"{sim.Network.IdentityOf(sim.Member).PublicKey}"));
+            sim.Storage<StorageStatusView>(new SetStorageCode("1/1"));
+        }
+        else
+        {
+            // Even a wrong claim that no object is left ends no deal.
+            sim.Storage<PurchaseView>(leave with { IsEmpty = true });
+            sim.Run(240);
+            Assert.Equal("one", sim.Get("a"));
+            sim.Delete("a");
+        }
+        sim.Storage<PurchaseView>(leave with { IsEmpty = !takesBack });
+
+        Until(sim, "left", status => status.Holders.Count == (takesBack ? 1 : 0) && market.RentOfLimits(key) == 0);
+        sim.Holders.ToList().ForEach(holder => sim.World.Remove(holder.Node));
+        sim.Put("b", "two");
+        Assert.Equal((takesBack ? "one" : null, "two"), (sim.Get("a"), sim.Get("b")));
+        Until(sim, "no problem remains", status => status is { Problems: [], RetiredBytes: 0 });
+    }
+
     [Fact]
     public void A_copy_of_a_seller_takes_over_its_offer_only_when_the_original_stays_away()
     {
@@ -290,7 +325,8 @@ public sealed class RentingTests
         for (var end = sim.World.Now + Patience; Status(sim) is var status && !holds(status); sim.Run(2))
         {
             Assert.True(sim.World.Now < end, string.Join<object>('\n',
-                [what, status, .. status.Holders, .. status.Market?.Deals ?? [], .. sim.World.ToldLines]));
+                [what, status, .. status.Problems, .. status.Holders, .. status.Market?.Deals ?? [],
+                    .. sim.World.ToldLines]));
         }
     }
 }

@@ -15,8 +15,6 @@ namespace QuilActors.Actors.Admin;
 /// <summary>Converts actor replies to admin API records.</summary>
 public sealed class AdminViews(AdminSettings settings)
 {
-    const ulong UnitsPerQuil = 8_000_000_000;
-
     public MeshViews Mesh { get; } = new(settings);
 
     public ConsensusViews Consensus => new(this);
@@ -196,7 +194,6 @@ public sealed class AdminViews(AdminSettings settings)
             Formula = FormulaOf(score, ledger.ScoreTotal, ledger.EmissionUnits, earned),
             ProofsAccepted = own?.ProofsAccepted ?? 0,
             ProofsMissed = own?.ProofsMissed ?? 0,
-            UnitsPerQuil = UnitsPerQuil,
         };
     }
 
@@ -301,7 +298,7 @@ public sealed class AdminViews(AdminSettings settings)
     static string FormulaOf(UInt128 score, UInt128 total, UInt128 emission, UInt128 earned)
         => total == 0
             ? "no work was scored in this frame: nothing is emitted"
-            : $"score {Fixed(score)} of {Fixed(total)} x emission {Quil(emission)} QUIL = {Quil(earned)} QUIL";
+            : $"score {Fixed(score)} of {Fixed(total)} x emission {Amounts.Quil(emission)} = {Amounts.Quil(earned)}";
 
     static string MiB(ulong bytes)
         => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576}.{bytes % 1048576 * 100 / 1048576:00}");
@@ -310,8 +307,4 @@ public sealed class AdminViews(AdminSettings settings)
     static string Fixed(UInt128 value)
         => string.Create(CultureInfo.InvariantCulture,
             $"{value >> 32}.{(ulong)((value & uint.MaxValue) * 100 >> 32):00}");
-
-    static string Quil(UInt128 units)
-        => string.Create(CultureInfo.InvariantCulture,
-            $"{units / UnitsPerQuil}.{(ulong)(units % UnitsPerQuil) / 800:0000000}");
 }

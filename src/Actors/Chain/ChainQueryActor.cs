@@ -39,7 +39,8 @@ sealed class ChainQueryActor : ReceiveActor, IInspectable
             : SuccessionsRead.None));
         Receive<GetLight>(query => voters.Forward(new AnswerLight(query, _checkpoints
             .FirstOrDefault(kept => kept.Selector == query.Certificate.Source.Selector).Coins ?? _coins)));
-        Receive<GetFrame>(query => reel.Tell(new AnswerFrames(Sender, query.Number, null, 1, false)));
+        Receive<GetFrame>(query => reel.Tell(
+            new AnswerFrames(Sender, query.Number, null, 1, false) { WithBody = query.WithBody }));
         Receive<ListFrames>(query => reel.Tell(
             new AnswerFrames(Sender, null, query.Before, Math.Clamp(query.Limit, 1, 256), true)));
         Receive<GetBranch>(query => reel.Forward(query with { Head = _head }));
@@ -68,14 +69,17 @@ sealed class ChainQueryActor : ReceiveActor, IInspectable
     {
         if (_head is not { State: var state })
             return CoinList.None;
-        var owned = _coins.Of(owner);
+        var (owned, escrow) = (_coins.Of(owner), state.Market.EscrowAt(owner));
+        var hasSigned = state.Scores.ContainsKey(owner) || state.Ring.Find(Bytes32.Zero, owner) is not null
+            || escrow.HasOwnerSigned();
         return new CoinList(
             state.ExecutedUpTo, owned.ById, state.Scores.GetValueOrDefault(owner)?.Confirmed ?? 0, _coins.Circulating)
         {
             Owned = owned,
             Fees = _profile.FeesAt(state),
-            IsKnown = owned.Count > 0 || state.Scores.ContainsKey(owner)
-                || state.Ring.Find(Bytes32.Zero, owner) is not null,
+            IsKnown = owned.Count > 0 || escrow.Funded > 0 || hasSigned,
+            HasSigned = hasSigned,
+            IsCoin = state.Coins.Find(owner) is not null,
         };
     }
 }

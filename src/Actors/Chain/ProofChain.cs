@@ -411,7 +411,10 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         AnswerFrames { IsList: true } query => new ChainFrames(
             [.. read.Frames.Select(frame => ChainViews.OldFrame(frame, query.Final)).Reverse()]),
         AnswerFrames query => read.Frames.Count == 0 ? new ChainFrameMissing(query.Number)
-            : ChainViews.OldFrame(read.Frames[0], query.Final),
+            : ChainViews.OldFrame(read.Frames[0], query.Final) with
+            {
+                Body = query.WithBody ? read.Frames[0].Body : null,
+            },
         _ => throw new System.Diagnostics.UnreachableException(),
     });
 

@@ -310,7 +310,10 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         if (query.Before == 0 || last > _reel.Head.Number)
             query.ReplyTo.Tell(query.IsList ? new ChainFrames([]) : new ChainFrameMissing(query.Number));
         else if (!query.IsList && _reel.OnBranch(last) is { } node)
-            query.ReplyTo.Tell(Describe(node, _reel.OnBranch(last - 1)?.Header));
+        {
+            var described = Describe(node, _reel.OnBranch(last - 1)?.Header);
+            query.ReplyTo.Tell(described with { Body = query.WithBody ? node.Frame.Body : null });
+        }
         else if (_reel.OnBranch(last) is null)
             _chain.Tell(query with { Number = last, Final = _final });
         else

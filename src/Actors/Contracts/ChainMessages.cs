@@ -141,4 +141,7 @@ sealed record FindWork(Bytes32 BodyDigest);
 /// <summary>A frame query. The reel answers it, or passes it to the chain for older frames.</summary>
 /// <param name="Final">Frames up to this number are final.</param>
 sealed record AnswerFrames(
-    IActorRef ReplyTo, ulong? Number, ulong? Before, int Limit, bool IsList, ulong Final = 0);
+    IActorRef ReplyTo, ulong? Number, ulong? Before, int Limit, bool IsList, ulong Final = 0)
+{
+    public bool WithBody { get; init; }
+}

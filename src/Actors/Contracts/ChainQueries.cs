@@ -53,7 +53,10 @@ public sealed record ChainVdf(
 /// <summary>Asks /user/consensus for a frame of the head's branch. Answer: <see cref="ChainFrame"/> or
 /// <see cref="ChainFrameMissing"/>.</summary>
 /// <param name="Number">Null for the head.</param>
-public sealed record GetFrame(ulong? Number);
+public sealed record GetFrame(ulong? Number)
+{
+    internal bool WithBody { get; init; }
+}
 
 /// <summary>Asks /user/consensus for the newest frames of the head's branch. Answer: <see cref="ChainFrames"/>.
 /// </summary>
@@ -78,6 +81,9 @@ public sealed record ChainFrame(
 {
     /// <summary>No reorg can undo it any more.</summary>
     public bool IsFinal { get; init; }
+
+    /// <summary>Null unless it was asked for.</summary>
+    internal FrameBody? Body { get; init; }
 }
 
 /// <param name="KeptFrom">The oldest retained frame, if the requested one has been pruned.</param>

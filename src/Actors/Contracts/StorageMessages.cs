@@ -38,7 +38,11 @@ sealed record DropUnknownPieces : StorageCommand;
 
 /// <summary>Joins a market, or changes the budget. Answer: <see cref="PurchaseView"/>.</summary>
 /// <param name="Json">The text of the market's file; null for the joined market.</param>
-sealed record JoinMarket(string? Json, UInt128 Budget) : StorageCommand;
+sealed record JoinMarket(string? Json, UInt128 Budget) : StorageCommand
+{
+    /// <summary>All objects are deleted, although their blocks may still await collection.</summary>
+    public bool IsEmpty { get; init; }
+}
 
 /// <summary>Answered with the joined market's client and the account's key.</summary>
 sealed record GetJoinedMarket : StorageCommand;

@@ -21,8 +21,14 @@ public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UI
     /// <summary>The current fees.</summary>
     public Fees Fees { get; init; }
 
-    /// <summary>The owner has coins or earnings, or is or was a member.</summary>
+    /// <summary>The owner has coins, earnings or an escrow, or is or was a member.</summary>
     internal bool IsKnown { get; init; }
+
+    /// <summary>The chain has something that only the owner's key can have caused.</summary>
+    internal bool HasSigned { get; init; }
+
+    /// <summary>What was given as the owner is the id of a coin.</summary>
+    internal bool IsCoin { get; init; }
 
     /// <summary>The items, largest first, and their total.</summary>
     internal CoinSet Owned
@@ -71,7 +77,11 @@ public abstract record WalletOrder;
 public sealed record PayOrder(Bytes32 To, UInt128 Units) : WalletOrder;
 
 /// <summary>Pay all coins, less the fees.</summary>
-sealed record PayAllOrder(Bytes32 To) : WalletOrder;
+sealed record PayAllOrder(Bytes32 To) : WalletOrder
+{
+    /// <summary>The most that is sent; zero for no limit.</summary>
+    internal UInt128 Most { get; init; }
+}
 
 /// <summary>Mint a coin from all final, unclaimed earnings.</summary>
 public sealed record ClaimOrder : WalletOrder;
@@ -119,6 +129,9 @@ public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong 
 
     public string Description { get; init; } = "";
 
+    /// <summary>The id of the payee's coin, once a frame has the payment.</summary>
+    internal Bytes32? Coin { get; init; }
+
     internal static OrderState Of(TrackedOrder order) => new(order.Id, order.Status switch
     {
         OrderStatus.Waiting => OrderPhase.Waiting,
@@ -130,5 +143,6 @@ public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong 
         IsFinal = order.Status == OrderStatus.Final,
         Reverts = order.Reverts,
         Description = order.Description,
+        Coin = order.Coin,
     };
 }

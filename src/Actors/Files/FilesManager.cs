@@ -585,7 +585,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             : message.Metadata.Append(new(StorageQuota.OwnerNote, message.Owner)).ToDictionary();
         var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), isShared);
         var key = _settings.RandomBytes(ObjectKey.KeyBytes);
-        var wrapped = ObjectKey.Wrap(_settings.Keys.Current.Newest.Span, file, key,
+        var clusterKey = _settings.Keys.Current.Newest.Span;
+        var wrapped = ObjectKey.Wrap(
+            _level.Level >= ChainLevel.Defaults ? ObjectKey.WrappingKey(clusterKey, file) : clusterKey, file, key,
             _settings.RandomBytes(ObjectKey.NonceBytes));
         if (message.Multipart)
         {

@@ -26,10 +26,10 @@ sealed record GetBranch(ulong From, FrameNode? Head = null)
 }
 
 /// <summary>Finds out what the head's branch has done with a wallet's requests. One read at a time.</summary>
-sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 owner)
+sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 owner, Bytes32 key)
 {
     /// <returns>Null before the chain is read.</returns>
-    public async Task<BranchView?> ReadAsync(IReadOnlyList<OrderStep> steps)
+    public async Task<BranchView?> ReadAsync(IReadOnlyList<OrderStep> steps, History history)
     {
         var proof = await AskAsync<FinalProof>(GetFinalProof.Instance);
         var status = await AskAsync<ChainStatus>(GetChainStatus.Instance);
@@ -50,6 +50,8 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
         var coins = (await AskAsync<CoinIndex>(new GetCoinIndex())).At(state.Coins).Of(owner);
         var final = Array.Find(nodes, node => node.Number == state.Final);
         var funds = new Funds(owner, coins, profile.FeesAt(state)) { CanPay = state.Level >= ChainLevel.Integrity };
+        var news = history.NewAmong(coins.Where(coin => coin.OriginFrame <= (final?.State.ExecutedUpTo ?? 0)), steps);
+        var origins = await OriginFinder.FindAsync(chain, OriginQuery.For(owner, key, news));
         return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, funds, outcomes)
         {
             Oldest = nodes[^1].Number,
@@ -57,6 +59,7 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
             Proved = steps.Where(step => step.Since < nodes[^1].Number).SelectMany(step => step.Witnesses(owner))
                 .Distinct().Select(id => final?.State.Coins.Find(id)).OfType<Coin>()
                 .ToDictionary(static coin => coin.Id),
+            Origins = origins.KindsOf(news, key),
             Proof = proof.Certificate,
             IsBehind = status.Phase == ChainPhase.Syncing,
         };

@@ -21,9 +21,9 @@ interface IOrderStore
 }
 
 /// <summary>A wallet's orders in the journal.</summary>
-/// <param name="isExtended">Whether the network's level allows the second format.</param>
+/// <param name="level">The network's, which decides the format.</param>
 /// <param name="warn">Tells the operator.</param>
-sealed class OrderStore(IJournal journal, string id, Func<bool> isExtended, Func<Instant> now, Action<string> warn)
+sealed class OrderStore(IJournal journal, string id, Func<int> level, Func<Instant> now, Action<string> warn)
     : IOrderStore
 {
     public const string Own = "wallet", OnMarket = "wallet/market";
@@ -41,8 +41,7 @@ sealed class OrderStore(IJournal journal, string id, Func<bool> isExtended, Func
     public OrderBook? Book { get; private set; }
 
     public static OrderStore Of(ActorSystem system, string id, ILoggingAdapter log) => new(system.Events().Journal!, id,
-        () => LevelStatus.Of(system).Level >= ChainLevel.Integrity, () => Clock.Now(system),
-        line => log.Warning(line));
+        () => LevelStatus.Of(system).Level, () => Clock.Now(system), line => log.Warning(line));
 
     public async Task<StoredBook> UpdateAsync(Action<OrderBook> change)
     {
@@ -64,7 +63,8 @@ sealed class OrderStore(IJournal journal, string id, Func<bool> isExtended, Func
     async Task<StoredBook> ChangeAsync(Action<OrderBook> change)
     {
         var book = Book!.Copy();
-        book.IsExtended |= isExtended();
+        book.IsExtended |= level() >= ChainLevel.Integrity;
+        book.HasCoinIds |= level() >= ChainLevel.Defaults;
         var before = Canonical.ToArray(book);
         change(book);
         if (!Canonical.ToArray(book).AsSpan().SequenceEqual(before) && await _event.SaveAsync(book, now()) is { } fault)

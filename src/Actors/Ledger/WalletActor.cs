@@ -35,7 +35,7 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
     WalletActor(IActorRef chain, Genesis genesis, NodeIdentity identity)
     {
         (_chain, _filter, _owner) = (chain, genesis.Filter, identity.Address);
-        (_signer, _reader) = (new OpSigner(identity.Seed), new(chain, genesis.Profile, identity.Address));
+        (_signer, _reader) = (new OpSigner(identity.Seed), new(chain, genesis.Profile, _owner, identity.PublicKey));
         _store = OrderStore.Of(Context.System, OrderStore.Own, _log);
         ReceiveAsync(Background.Handler<WalletOrder>(async what => Sender.Tell(await AcceptAsync(what))));
         ReceiveAsync(Background.Handler<GetOrder>(async get =>
@@ -109,7 +109,7 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
         var goal = what switch
         {
             PayOrder(var to, var units) => OrderGoal.Pay(to, units),
-            PayAllOrder(var to) => OrderGoal.PayAll(to),
+            PayAllOrder all => OrderGoal.PayAll(all.To, all.Most),
             CoinOrder(var request) => OrderGoal.Submit(new(request)),
             _ => OrderGoal.Claim,
         };
@@ -135,7 +135,7 @@ public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
         if (_isReading || !_isLoaded || _store.Book is not { } book || (!book.IsBusy && _askers.Count == 0))
             return;
         _isReading = true;
-        Background.Pipe(() => _reader.ReadAsync(book.Unsettled), Self,
+        Background.Pipe(() => _reader.ReadAsync(book.Unsettled, book.History), Self,
             success: view => new ReadEnded(view), failure: _ => new ReadEnded(null));
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
 
@@ -39,6 +40,9 @@ interface IMarketClient
 
     /// <summary>Null if none of the nodes that were asked has the frames in which the coin was spent.</summary>
     Task<CoinTrace?> TraceAsync(CoinQuery query);
+
+    /// <summary>Empty if no node that was asked has the frames.</summary>
+    Task<CoinOrigins> OriginsAsync(OriginQuery query);
 
     /// <summary>All offers, which can be megabytes.</summary>
     Task<MarketResult<OfferList>> OffersAsync();

@@ -6,6 +6,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
@@ -135,6 +136,17 @@ sealed class MarketClient(
                 return trace;
         }
         return null;
+    }
+
+    public async Task<CoinOrigins> OriginsAsync(OriginQuery query)
+    {
+        foreach (var node in query.Frames.Count > 0 ? Attempts(_reader) : [])
+        {
+            if (Decode<CoinOrigins>(await link(node, MarketWire.Encode(query), Timeout)).Value
+                is { Requests.Count: > 0 } origins)
+                return origins;
+        }
+        return new([]);
     }
 
     /// <summary>Each page is complete at its own final frame.</summary>

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Ledger;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
@@ -38,6 +39,9 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
 
     /// <summary>For a command: its orders are signed only while it runs, and not by a later command.</summary>
     public bool IsAttended { get; init; }
+
+    /// <summary>For a holder, which has no level of its own: the market's decides the format of the book.</summary>
+    bool FollowsMarketLevel => store is not OrderStore;
 
     /// <summary>Called when the book has work for further rounds.</summary>
     public Action? OnBusy { get; set; }
@@ -88,15 +92,19 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
         if (read.Value is not { } coins)
             return read.Failure!;
         var traced = await TraceAsync(wallet, coins, steps);
+        var (news, signer) = (stored.Value.History.NewAmong(coins.Coins, steps), coins.Escrow.Certificate?.Signer);
+        var origins = (await wallet.Client.OriginsAsync(OriginQuery.For(wallet.Address, signer ?? wallet.Key, news)))
+            .KindsOf(news, wallet.Key, signer ?? wallet.Key);
         stored = await UpdateAsync(book =>
         {
             var genesis = wallet.Client.Genesis;
             book.Bind(genesis.Filter, wallet.Address);
+            book.HasCoinIds |= IsAttended || (FollowsMarketLevel && coins.Level >= ChainLevel.Defaults);
             // In an older frame than another round has seen, coins look free that are spent.
             var isCurrent = coins.Head.Frame >= book.Final;
             if (isCurrent)
                 book.Mark = book.Mark.After(coins.Head.Frame, coins.Pulse, genesis.Profile.OrderDelayPulses);
-            var view = coins.ToView(wallet.FundsOf(coins), book.Mark, traced);
+            var view = coins.ToView(wallet.FundsOf(coins), book.Mark, traced) with { Origins = origins };
             add?.Invoke(book, coins, book.FreeIn(view.Funds));
             Attend(book);
             if (isCurrent)

@@ -9,6 +9,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
@@ -31,6 +32,9 @@ sealed class MarketServer : ReceiveActor, IInspectable
     /// <summary>The most calls that wait for the final frame, and the most that wait for the request pool.</summary>
     const int WaitingMax = 512;
 
+    /// <summary>The most calls that read stored frames at once. Each is charged as a response of this size.</summary>
+    const int SearchesMax = 4, SearchBytes = 64 << 10;
+
     static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(8);
 
     static readonly byte[] Busy = MarketWire.Encode(MarketReply.Unavailable, "it is busy");
@@ -44,7 +48,7 @@ sealed class MarketServer : ReceiveActor, IInspectable
     FinalMarket? _final;
     Instant _readAt;
     long _served, _throttled;
-    int _submitting;
+    int _submitting, _searches;
 
     MarketServer(Genesis genesis, NodeIdentity identity, IActorRef net, IActorRef consensus)
     {
@@ -61,6 +65,12 @@ sealed class MarketServer : ReceiveActor, IInspectable
         {
             _submitting--;
             submitted.Asker.Tell(new SendResponse(submitted.Response));
+        });
+        Receive<Searched>(searched =>
+        {
+            _searches--;
+            _quota.Charge(searched.From, isBonded: false, SearchBytes + searched.Response.Length, Now);
+            searched.Asker.Tell(new SendResponse(searched.Response));
         });
         Receive<SubmitOwn>(own => consensus.Forward(new SubmitRequest(
             new PricedRequest(own.Body)
@@ -122,6 +132,14 @@ sealed class MarketServer : ReceiveActor, IInspectable
                 return _final.Respond(query);
             case TrailQuery trail:
                 return _final.Respond(trail);
+            case OriginQuery when _searches >= SearchesMax:
+                return Busy;
+            case OriginQuery origins:
+                _searches++;
+                Background.Pipe(() => OriginFinder.FindAsync(_consensus, origins), Self,
+                    success: found => new Searched(asker, from, [(byte)MarketReply.Ok, .. Canonical.ToArray(found)]),
+                    failure: _ => new Searched(asker, from, Busy));
+                return null;
             case Request when _submitting >= WaitingMax:
                 return Busy;
             case Request request when _final.Admits(request):
@@ -180,6 +198,8 @@ sealed class MarketServer : ReceiveActor, IInspectable
     static byte[] ResponseTo(object answer) => answer is RequestRefused refused
         ? MarketWire.Encode(MarketReply.Refused, refused.Reason)
         : [(byte)MarketReply.Ok];
+
+    sealed record Searched(IActorRef Asker, PeerOrigin From, byte[] Response);
 
     sealed record Submitted(IActorRef Asker, byte[] Response);
 }

@@ -10,7 +10,7 @@ static class AccountCommand
     public static Command Build(CliContext context) => Verb.Group("account",
         "Rotate keys, rent storage on a market, or recover an account from 24 words",
         Status(context), JoinVerb.Build(context), Phrase(context), Backup(context), RestoreVerb.Build(context),
-        Keys(context), new RotateVerb(context).Build());
+        LeaveVerb.Build(context), Keys(context), new RotateVerb(context).Build());
 
     static Command Keys(CliContext context) => Verb.Ask(context, "keys",
         "Show the key epoch, the owner, and which members have the key", static async (_, admin, printer, cancel)

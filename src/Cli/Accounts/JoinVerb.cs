@@ -23,7 +23,7 @@ static class JoinVerb
             var view = await admin.CallAsync(AccountRoutes.JoinMarket, new JoinMarketRequest(json, units), cancel);
             printer.One(view, PurchaseJson.Default.PurchaseView, [.. Describe(printer, view)]);
             if (units == 0)
-                context.Say(parsed, "Rent is paid until your own holders have the pieces; see `quil storage status`.");
+                context.Say(parsed, LeaveVerb.Outlook);
             else if (view.Deals.Count == 0)
                 context.Say(parsed, "Holders are rented once there is money and a code: `quil storage code K/N`.");
         }, file, budget);
@@ -38,24 +38,24 @@ static class JoinVerb
         yield return ("market", $"{view.Filter.ToShortString()} (experimental), "
             + (view.AsOf is { } time ? $"as of {printer.Time(time)}" : "not read yet"));
         yield return ("pay to", view.ChainAddress);
-        yield return ("budget", $"{Units.FineQuil(view.BudgetUnits)} per {term}");
+        yield return ("budget", $"{Units.Quil(view.BudgetUnits)} per {term}");
         if (view.AsOf is not null)
         {
-            yield return ("cost", $"{Units.FineQuil(view.CostUnits)} per {term}, for "
+            yield return ("cost", $"{Units.Quil(view.CostUnits)} per {term}, for "
                 + $"{Units.Bytes(view.Deals.Sum(static deal => deal.PaidBytes))} in "
                 + Units.Count(view.Deals.Count(static deal => deal.LimitBytes > 0), "deal"));
-            yield return ("escrow balance", Units.FineQuil(view.BalanceUnits));
-            yield return ("rent paid", Units.FineQuil(view.PaidUnits));
+            yield return ("escrow balance", Units.Quil(view.BalanceUnits));
+            yield return ("rent paid", Units.Quil(view.PaidUnits));
         }
         if (view.Vouchers is { } vouchers)
         {
-            yield return ("reads paid", $"{Units.FineQuil(vouchers.ReadUnits)}; in this term "
-                + $"{Units.FineQuil(vouchers.TermReadUnits)} of {Units.FineQuil(vouchers.TermReadBudgetUnits)}");
-            yield return ("jobs paid", Units.FineQuil(vouchers.WorkUnits));
-            yield return ("locked", $"{Units.FineQuil(vouchers.LockedUnits)} of the balance, for reads and jobs");
+            yield return ("reads paid", $"{Units.Quil(vouchers.ReadUnits)}; in this term "
+                + $"{Units.Quil(vouchers.TermReadUnits)} of {Units.Quil(vouchers.TermReadBudgetUnits)}");
+            yield return ("jobs paid", Units.Quil(vouchers.WorkUnits));
+            yield return ("locked", $"{Units.Quil(vouchers.LockedUnits)} of the balance, for reads and jobs");
         }
         if (view.ArrearsUnits > 0)
-            yield return ("rent overdue", Units.FineQuil(view.ArrearsUnits));
+            yield return ("rent overdue", Units.Quil(view.ArrearsUnits));
         if (view.CostUnits > 0)
             yield return ("money ends", view.MoneyEnds is { } end ? printer.Time(end) : "in over 100 years");
         foreach (var problem in view.Problems)

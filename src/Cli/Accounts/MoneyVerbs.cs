@@ -44,7 +44,7 @@ static class MoneyVerbs
     {
         { AreReplaced: true } => throw RestoreVerb.ErrorOf(MoneyDiscovery.Replaced),
         { Account.HasMoney: true } => found.Account,
-        { Own.HasMoney: true } => throw new CliException(ExitCode.NotFound, "NotFound",
+        { Owner: WordsOwner.Wallet or WordsOwner.Holder } => throw new CliException(ExitCode.NotFound, "NotFound",
             "these are the words of a wallet or a holder, not of an account",
             "use `quil wallet restore --market FILE`, or `quil holder init --restore`"),
         _ => throw new CliException(ExitCode.NotFound, "NotFound",

@@ -8,8 +8,8 @@ static class MarketJobReport
         if (market is null)
             yield break;
         yield return ("market", $"(experimental) results are {market.Assurance}");
-        yield return ("cost", $"{Units.FineQuil(market.CostUnits)} of {Units.FineQuil(market.BudgetUnits)}, "
-            + $"including {Units.FineQuil(market.AdvanceUnits)} of advances");
+        yield return ("cost", $"{Units.Quil(market.CostUnits)} of {Units.Quil(market.BudgetUnits)}, "
+            + $"including {Units.Quil(market.AdvanceUnits)} of advances");
         yield return ("copies", $"{market.Copies}");
         yield return ("checks", string.Create(CultureInfo.InvariantCulture,
             $"{market.Checks}: each worker's first result, then {100 * market.CheckRate:0.###} %"));
@@ -17,7 +17,7 @@ static class MarketJobReport
         foreach (var worker in market.Workers)
         {
             yield return ("worker", $"{worker.Name}: {Units.Count(worker.Tasks, "result")}, {worker.Checks} confirmed, "
-                + Units.FineQuil(worker.PaidUnits)
+                + Units.Quil(worker.PaidUnits)
                 + (worker.Mismatch is { } lie ? $"; dismissed for a wrong result of {lie.Key}" : ""));
         }
     }

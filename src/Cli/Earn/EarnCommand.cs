@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using QuilActors.Cli.Journal;
 
 namespace QuilActors.Cli.Earn;
 
 /// <summary><c>quil earn</c>: what a node earned, and why.</summary>
-static partial class EarnCommand
+static class EarnCommand
 {
     public static Command Build(CliContext context)
         => Verb.Group("earn", "Earnings: score x unit reward",
@@ -29,6 +28,7 @@ static partial class EarnCommand
             }
             print.One(e, AdminJson.Default.EarningsView,
             [
+                ("of", "this member, on its network's own chain; for a holder, add its --node"),
                 ("total", Units.Quil(e.TotalUnits)),
                 ("accrued", $"{Units.Quil(e.AccruedUnits)}  (not final)"),
                 ("confirmed", Units.Quil(e.ConfirmedUnits)),
@@ -38,14 +38,10 @@ static partial class EarnCommand
                 ("score", $"{Units.Score(e.Score)} of {Units.Score(e.ScoreTotal)}"),
                 .. e.Terms.Select(t => ($"  {t.Name}", $"{Units.Score(t.Score)}  {t.Detail}")),
                 ("emission", print.IsFitted ? Units.Quil(e.EmissionUnits) : $"{e.EmissionUnits} units"),
-                ("formula", print.IsFitted ? ExtraDecimals().Replace(e.Formula, "") : e.Formula),
+                ("formula", e.Formula),
                 ("proofs", $"{e.ProofsAccepted} accepted, {e.ProofsMissed} missed"),
             ]);
         });
-
-    /// <summary>The API writes its formula with seven decimals; amounts are shown with four.</summary>
-    [GeneratedRegex(@"(?<=\.\d{4})\d+")]
-    private static partial Regex ExtraDecimals();
 
     static Column<EarningEntryView> Amount(string title, Func<EarningEntryView, UInt128> units)
         => new(title, e => $"{units(e)}", Right: true) { OnTerminal = e => Units.Quil(units(e)).Split(' ')[0] };

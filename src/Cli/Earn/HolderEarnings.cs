@@ -25,15 +25,15 @@ static class HolderEarnings
     public static void Now(Printer print, HolderMarketView view) => print.One(
         view, HolderProcessJson.Default.HolderMarketView,
         [
-            ("total", Units.FineQuil(view.EarnedUnits)),
-            ("rent", Units.FineQuil(view.RentUnits)),
-            ("reads", Units.FineQuil(view.ReadUnits)),
-            ("jobs", Units.FineQuil(view.WorkUnits)),
-            ("emission", Units.FineQuil(view.EmissionUnits)),
-            .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.FineQuil(part.Pay.Units))),
-            ("tickets", Units.FineQuil(view.TicketUnits)),
-            ("to claim", Units.FineQuil(view.AvailableUnits)),
-            ("to redeem", Units.FineQuil(view.UnredeemedUnits)),
+            ("total", Units.Quil(view.EarnedUnits)),
+            ("rent", Units.Quil(view.RentUnits)),
+            ("reads", Units.Quil(view.ReadUnits)),
+            ("jobs", Units.Quil(view.WorkUnits)),
+            ("emission", Units.Quil(view.EmissionUnits)),
+            .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.Quil(part.Pay.Units))),
+            ("tickets", Units.Quil(view.TicketUnits)),
+            ("to claim", Units.Quil(view.AvailableUnits)),
+            ("to redeem", Units.Quil(view.UnredeemedUnits)),
             ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
             ("frame", $"{view.Frame}  (final)"),
         ]);
@@ -75,7 +75,7 @@ static class HolderEarnings
             new("PROOF", row => row.Last.IsProved ? "final" : row.Last.HasFailed ? "failed" : "pending"));
 
         static (string, string) Line(string name, UInt128 units)
-            => (name, $"{units,16} units  {Units.FineQuil(units)}");
+            => (name, $"{units,16} units  {Units.Quil(units)}");
     }
 
     static void PrintVouchers(Printer print, List<HolderDealView> deals)

@@ -32,7 +32,7 @@ static class HolderPayouts
         payouts, HolderProcessJson.Default.PayoutView,
         new("FRAME", one => $"{one.Frame}", Right: true),
         new("TIME", one => print.Time(one.Time)),
-        new("AMOUNT", one => Units.FineQuil(one.Units), Right: true),
+        new("AMOUNT", one => Units.Quil(one.Units), Right: true),
         new("UNITS", one => $"{one.Units}", Right: true, WideOnly: true),
         new("REASON", one => one.IsEarlier ? $"{one.Reason}, in all until then" : one.Reason),
         new("ACCOUNT", one => one.Account?.ToShortString() ?? "-"));

@@ -16,7 +16,7 @@ static class EncryptionCommand
             Status(context),
             Convert(context, "enable", "Encrypt the data of stopped nodes; resumes if interrupted", isOn: true),
             Convert(context, "disable", "Decrypt the journals and indexes of stopped nodes", isOn: false),
-            Relock(context, "lock", "Lock the key files of stopped nodes with a passphrase",
+            Relock(context, "lock", "Lock the keys of stopped nodes, wallets and the device with a passphrase",
                 parsed => KeyLock.Current = context.Options.Passphrase.LockOf(context, parsed, isNew: true)),
             Relock(context, "unlock", "Remove the passphrase from the key files", static _ => null),
             Relock(context, "change-passphrase", "Lock the key files with another passphrase",
@@ -26,8 +26,12 @@ static class EncryptionCommand
     static Command Status(CliContext context)
     {
         var nodes = new LocalNodes(context);
-        return Verb.Plain("status", "Show whether each node's data is encrypted and its keys are locked",
-            (parsed, _) => PrintAsync(context, parsed, nodes.Find(parsed)), nodes.Options);
+        return Verb.Plain("status", "Show whose data is encrypted, and whose keys are locked",
+            (parsed, _) =>
+            {
+                var user = nodes.UserKeysOf(parsed);
+                return PrintAsync(context, parsed, nodes.Find(parsed, mayBeEmpty: !user.IsEmpty), user);
+            }, nodes.Options);
     }
 
     static Command Convert(CliContext context, string name, string description, bool isOn)
@@ -47,7 +51,7 @@ static class EncryptionCommand
                         context.Say(parsed, $"{node.Name}: {reported = rows} rows so far");
                 }, cancel);
             }
-            return await PrintAsync(context, parsed, stopped);
+            return await PrintAsync(context, parsed, stopped, UserKeys.None);
         }, nodes.Options);
     }
 
@@ -55,24 +59,33 @@ static class EncryptionCommand
         CliContext context, string name, string description, Func<ParseResult, KeyLock?> next, params Option[] options)
     {
         var nodes = new LocalNodes(context);
+        var only = new Option<string?>("--only")
+        { Description = "one of the user's keys, such as wallets/main or private; nodes may run", HelpName = "name" };
         return Verb.Plain(name, description, async (parsed, cancel) =>
         {
             if (parsed.GetValue(context.Options.Node) is not null)
                 throw new CliException(ExitCode.Usage, "Usage", "the nodes of a home share keys", "leave --node out");
-            var stopped = await nodes.FindStoppedAsync(parsed, "stop the nodes of this home first", cancel);
+            var (user, chosen) = (nodes.UserKeysOf(parsed), parsed.GetValue(only));
+            user = chosen is null ? user : user.Only(chosen);
+            var stopped = chosen is not null ? [] : await nodes.FindStoppedAsync(
+                parsed, "stop the nodes of this home first", cancel, mayBeEmpty: !user.IsEmpty);
             var keyLock = next(parsed);
-            var files = Units.Count(HomeLock.Apply(stopped.Select(static node => node.Settings), keyLock), "key file");
+            var count = user.Relock(stopped.SelectMany(static node => HomeLock.FilesOf(node.Settings)), keyLock);
+            var names = stopped.Select(static node => node.Name).Concat(user.Locks.Select(static one => one.Name));
+            var files = $"{Units.Count(count, "key file")} of {string.Join(", ", names)}";
             context.Say(parsed, keyLock is null ? $"unlocked {files}"
-                : $"locked {files}; the nodes now need the passphrase to start, and nobody can reset it");
+                : $"locked {files}; they now need the passphrase, and nobody can reset it");
             return ExitCode.Ok;
-        }, [.. nodes.Options, .. options]);
+        }, [.. nodes.Options, only, .. options]);
     }
 
-    static async Task<int> PrintAsync(CliContext context, ParseResult parsed, List<LocalNode> nodes)
+    static async Task<int> PrintAsync(CliContext context, ParseResult parsed, List<LocalNode> nodes, UserKeys user)
     {
         var views = new List<EncryptionView>();
         foreach (var node in nodes)
             views.Add(await EncryptionView.OfAsync(node));
+        foreach (var (name, isLocked) in user.Locks)
+            views.Add(new(name, "-", isLocked ? "locked" : "unlocked"));
         context.Printer(parsed).List(views, EncryptionJson.Default.EncryptionView,
             new("NODE", static one => one.Node), new("DATA", static one => one.Data),
             new("KEYS", static one => one.Keys));

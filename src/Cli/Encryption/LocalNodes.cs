@@ -16,7 +16,12 @@ sealed class LocalNodes(CliContext context)
 
     public Symbol[] Options => _config.All;
 
-    public List<LocalNode> Find(ParseResult parsed)
+    /// <summary>The user's own keys, unless the command line names a node.</summary>
+    public UserKeys UserKeysOf(ParseResult parsed)
+        => _config.HasFiles(parsed) || parsed.GetValue(context.Options.Node) is not null ? UserKeys.None
+            : UserKeys.In(context.ContextsHomeOf(parsed));
+
+    public List<LocalNode> Find(ParseResult parsed, bool mayBeEmpty = false)
     {
         if (_config.HasFiles(parsed) && SettingsLoader.Read(_config.LoadTree(context, parsed)) is var settings)
             return [new(settings.Node.Name, settings)];
@@ -32,13 +37,14 @@ sealed class LocalNodes(CliContext context)
                select new LocalNode(name,
                    SettingsLoader.Read(SettingsLoader.LoadTree([file], _config.Sets(parsed), context.Environment))),
         ];
-        return found.Count > 0 ? found : throw new CliException(ExitCode.NotFound, "NoNetwork",
+        return found.Count > 0 || mayBeEmpty ? found : throw new CliException(ExitCode.NotFound, "NoNetwork",
             $"{home} has no settings for {chosen ?? "any node"}", "name the home with --home, or a node with --config");
     }
 
-    public async Task<List<LocalNode>> FindStoppedAsync(ParseResult parsed, string remedy, CancellationToken cancel)
+    public async Task<List<LocalNode>> FindStoppedAsync(
+        ParseResult parsed, string remedy, CancellationToken cancel, bool mayBeEmpty = false)
     {
-        var nodes = Find(parsed);
+        var nodes = Find(parsed, mayBeEmpty);
         foreach (var node in nodes.Where(static node => File.Exists(node.Settings.Admin.Socket)))
         {
             using var admin = new ControlClient(node.Settings.Admin.Socket);

@@ -48,7 +48,8 @@ sealed class HolderInitCommand(CliContext context)
 
     public Command Build() => Verb.Plain("init", "Create a holder's key and settings", async (parsed, cancel) =>
     {
-        Run(parsed, await ReadMarketAsync(parsed, cancel), await _words.ReadAsync(parsed, cancel));
+        var market = await ReadMarketAsync(parsed, cancel);
+        Run(parsed, market, await _words.ReadAsync(parsed, market, cancel));
         return ExitCode.Ok;
     }, [_genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce,
         _relays, _name, _data, _tickets.Goal, _tickets.Cores, _payTo, .. _words.Options]);
@@ -130,6 +131,9 @@ sealed class HolderInitCommand(CliContext context)
             ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)), market.Genesis.Chain);
         context.Say(parsed, TicketOptions.Explain(files, market)
             ?? $"once it runs, `quil holder status` shows the bond to send to {address}");
+        if (Directory.Exists(files.DataPath) && new DriveInfo(files.DataPath).AvailableFreeSpace is var free
+            && free < files.SizeBytes)
+            context.Say(parsed, $"its disk has {Shell.Units.Bytes(free)} free, and it offers and bonds no more");
         var rule = OfferAddresses.Of(market);
         foreach (var ignored in files.Announce.Concat(files.Relays).Where(one => !rule.Accepts(one)))
             context.Complain($"warning: this market's accounts do not dial {ignored}; use a public IP address");
@@ -179,7 +183,10 @@ sealed class HolderInitCommand(CliContext context)
 
     string? PayToOf(ParseResult parsed, MarketFile? market) => parsed.GetValue(_payTo) is not { } text ? null
         : market is null ? throw Usage("--pay-to needs --market", "a wallet is on a market")
-        : CoinAddress.Format(AddressInput.Parse(text, market.Genesis.Chain), market.Genesis.Chain);
+        : AddressInput.Parse(text, market.Genesis.Chain) is var to && CoinAddress.HasChecksum(text)
+            ? CoinAddress.Format(to, market.Genesis.Chain)
+        : throw Usage("--pay-to needs an address with a checksum, since hex digits may be a public key or mistyped",
+            "give the output of `quil wallet address`");
 
     Multiaddr[] RelaysOf(ParseResult parsed) => [.. (parsed.GetValue(_relays) ?? [])
         .SelectMany(static list => list.Split(','))

@@ -66,12 +66,12 @@ static class HolderReport
                 + Duration(market, market.TermFrames));
         }
         if (market.ReadPriceUnits > 0)
-            yield return ("reads", $"{Units.FineQuil(market.ReadPriceUnits)} per TiB, in new deals");
+            yield return ("reads", $"{Units.Quil(market.ReadPriceUnits)} per TiB, in new deals");
         if (market.Cores > 0)
-            yield return ("cores", $"{market.Cores} at {Units.FineQuil(market.FuelPriceUnits)} per 10^12 fuel");
+            yield return ("cores", $"{market.Cores} at {Units.Quil(market.FuelPriceUnits)} per 10^12 fuel");
         if (market.BondUnits > 0)
         {
-            yield return ("bond", Units.FineQuil(market.BondUnits)
+            yield return ("bond", Units.Quil(market.BondUnits)
                 + (market.BondUnlocksAt is { } frame ? $"; returns {When(market, frame)} at the earliest" : ""));
         }
         foreach (var line in TicketReport.Lines(market))

@@ -2,6 +2,9 @@ using QuilActors.Cli.Accounts;
 using QuilActors.Cli.Node;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Host.Wallets;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Cli.Holder;
 
@@ -14,10 +17,13 @@ sealed class HolderWords(CliContext context)
 
     readonly Option<bool> _restore = new("--restore")
     { Description = "take the key of a lost holder from its 24 words, with its bond and earnings" };
+    readonly Option<string?> _whose = new Option<string?>("--of")
+    { Description = "restore the words although the market knows no such holder", HelpName = "holder" }
+        .AcceptOnlyFromAmong("holder");
     readonly Option<string?> _file = PhraseInput.FileOption();
 
     /// <summary>Those of <c>quil holder init</c>.</summary>
-    public Option[] Options => [_restore, _file];
+    public Option[] Options => [_restore, _file, _whose];
 
     public static Command BuildPhrase(CliContext context)
     {
@@ -37,10 +43,38 @@ sealed class HolderWords(CliContext context)
     }
 
     /// <returns>The key to restore; null without <c>--restore</c>.</returns>
-    public async Task<byte[]?> ReadAsync(ParseResult parsed, CancellationToken cancel)
-        => parsed.GetValue(_restore) ? await PhraseInput.ReadKeyAsync(context, parsed.GetValue(_file), cancel)
-            : parsed.GetValue(_file) is null ? null
-            : throw new CliException(ExitCode.Usage, "Usage", "--phrase-file needs --restore");
+    public async Task<byte[]?> ReadAsync(ParseResult parsed, MarketFile? market, CancellationToken cancel)
+    {
+        if (!parsed.GetValue(_restore))
+        {
+            return (parsed.GetValue(_file) ?? parsed.GetValue(_whose)) is null ? null
+                : throw new CliException(ExitCode.Usage, "Usage", "--phrase-file and --of need --restore");
+        }
+        var phrase = await PhraseInput.ReadKeyAsync(context, parsed.GetValue(_file), cancel);
+        if (parsed.GetValue(_whose) is not null)
+            return phrase;
+        var owner = market is not null ? await OwnerAsync(market, phrase, cancel)
+            : WalletFolder.AllIn(context.ContextsHomeOf(parsed))
+                .Exists(wallet => wallet.Record.Owner == WalletKey.Own(phrase).Owner) ? WordsOwner.Wallet
+            : WordsOwner.Holder;
+        return owner == WordsOwner.Holder ? phrase : throw new CliException(ExitCode.Conflict, "OtherWords",
+            owner == WordsOwner.Wallet ? "these are the words of a wallet, whose money a holder would lock as its bond"
+            : owner == WordsOwner.Account ? "these are the words of an account, which must not be stored on a holder"
+            : "no holder on this market has had these words",
+            "give those from `quil holder phrase`; for a holder that has never made an offer, add --of holder");
+    }
+
+    static async Task<WordsOwner> OwnerAsync(MarketFile market, byte[] phrase, CancellationToken cancel)
+    {
+        try
+        {
+            return (await MarketVisit.DiscoverAsync(market, phrase, cancel)).Owner;
+        }
+        catch (MarketUnavailableException e)
+        {
+            throw new MarketUnavailableException(e.Message, $"{e.Hint}; if they are a holder's words, add --of holder");
+        }
+    }
 
     /// <summary>Only a person sees the words of a new key, since a script's output often ends in a log.</summary>
     public void Show(ParseResult parsed, HolderFiles files, bool isNew)

@@ -12,17 +12,17 @@ static class TicketReport
         yield return ("tickets", TicketViews.Describe(tickets));
         if (tickets is { TriesPerSecond: > 0, TriesPerWinner: { } odds })
         {
-            var pay = Units.FineQuil(tickets.PayUnits);
+            var pay = Units.Quil(tickets.PayUnits);
             yield return ("rate", string.Create(CultureInfo.InvariantCulture,
                 $"{tickets.TriesPerSecond * 60:0.#} tries a minute; one in {odds:0} wins {pay}"));
         }
         yield return ("winners", $"{tickets.Won} won, {tickets.Paid} paid and {tickets.Expired} expired since the "
-            + $"start; {Units.FineQuil(market.TicketUnits)} in all");
+            + $"start; {Units.Quil(market.TicketUnits)} in all");
         if (market.NeededUnits > 0)
         {
             var has = market.BondUnits + market.AvailableUnits;
             yield return ("progress",
-                $"{Units.FineQuil(has)} of {Units.FineQuil(has + market.NeededUnits)} for the bond"
+                $"{Units.Quil(has)} of {Units.Quil(has + market.NeededUnits)} for the bond"
                 + (tickets.SecondsToBond is { } seconds ? $"; the rest in about {Duration(seconds)}" : ""));
         }
         if (tickets.Problem is { } problem)

@@ -28,7 +28,7 @@ static class ConsensusVerbs
             var power = TokenCommand.Amount(parsed.GetValue(target)!);
             var least = parsed.GetValue(bond) is { } text ? TokenCommand.Amount(text)
                 : UInt128.Max(1, power / BondDivisor);
-            if (await MarketCommand.TryReadAsync(admin, cancel) is { IsOwn: true, Launch: { } launch })
+            if (await admin.TryReadMarketAsync(cancel) is { IsOwn: true, Launch: { } launch })
             {
                 context.Complain(LaunchText.ConsensusWarning(launch));
                 if (!parsed.GetValue(yes) && context.IsInteractive
@@ -90,7 +90,7 @@ static class ConsensusVerbs
             new("VALIDATOR", one => one.Owner.ToShortString()),
             new("SEATS", one => $"{one.Seats}", Right: true),
             new("DRAWN", one => $"{one.Draws}", Right: true),
-            new("POWER", one => Units.FineQuil(one.PowerUnits), Right: true),
+            new("POWER", one => Units.Quil(one.PowerUnits), Right: true),
             new("VOTES", one => $"{one.Votes.Count}", Right: true),
             new("MISSED", one => $"{one.MissedVotes}", Right: true),
             new("FRAMES", one => $"{one.Frames.Count}", Right: true),
@@ -121,12 +121,12 @@ static class ConsensusVerbs
         if (view.State != SeatsView.Closed)
             yield return ("terms", Terms(view.TargetUnits, view.BondMinUnits));
         if (view is { State: SeatsView.Open, PowerUnits: { } power })
-            yield return ("power", Units.FineQuil(power));
+            yield return ("power", Units.Quil(power));
         if (view.Upgrade is { } upgrade)
             yield return ("level", Describe(upgrade));
         yield return ("frame", $"{view.Frame}, final");
 
         static string Terms(UInt128 target, UInt128 bond)
-            => $"a target of {Units.FineQuil(target)}, and bonds from {Units.FineQuil(bond)}";
+            => $"a target of {Units.Quil(target)}, and bonds from {Units.Quil(bond)}";
     }
 }

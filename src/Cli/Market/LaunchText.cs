@@ -13,10 +13,10 @@ static class LaunchText
             : "fair: until the market opens, tickets do not count, and the members earn only enough for fees");
         if (view.IsOpen)
         {
-            yield return ("tickets", $"{launch.Tickets} paid with {Units.FineQuil(launch.TicketUnits)}; the next gets "
-                + $"{Units.FineQuil(launch.PayUnits)}, and one try in {launch.TriesPerTicket} wins");
+            yield return ("tickets", $"{launch.Tickets} paid with {Units.Quil(launch.TicketUnits)}; the next gets "
+                + $"{Units.Quil(launch.PayUnits)}, and one try in {launch.TriesPerTicket} wins");
         }
-        yield return ("burned", $"{Units.FineQuil(launch.BurnedUnits)} of the emission");
+        yield return ("burned", $"{Units.Quil(launch.BurnedUnits)} of the emission");
     }
 
     /// <summary>Before a vote that lets bonds decide who validates.</summary>

@@ -15,8 +15,8 @@ static class MarketCommand
 
     public static Command Build(CliContext context) => Verb.Group(
         "market", "Open or inspect a storage market (experimental)",
-        Verb.Ask(context, "status", "Show the market that this node has joined, or else the network's own",
-            async (_, admin, print, cancel) => Print(print, await ReadAsync(admin, cancel))),
+        PublicFacts.Verb(
+            context, "status", "Show the market that this node has joined, or else the network's own", Print),
         Offers(context), Deals(context), Open(context), ConsensusVerbs.Open(context), ConsensusVerbs.Seats(context),
         ConsensusVerbs.Upgrade(context),
         Verb.Ask(context, "file", "Print the public file with which others join the own or the joined market",
@@ -38,17 +38,16 @@ static class MarketCommand
         }
     }
 
-    static Command Offers(CliContext context) => Verb.Ask(
+    static Command Offers(CliContext context) => PublicFacts.Verb(
         context, "offers", $"List the {MarketView.ItemsMax} offers with the largest bonds",
-        async (_, admin, print, cancel) => print.List(
-            (await ReadAsync(admin, cancel)).Offers, MarketJson.Default.MarketOfferView,
+        static (print, view) => print.List(view.Offers, MarketJson.Default.MarketOfferView,
             new("HOLDER", offer => offer.Holder.ToShortString()),
             new("SIZE", offer => offer.SizeBytes == 0 ? "leaving" : Units.Bytes(offer.SizeBytes), Right: true),
             new("PRICE/TIB", offer => Units.Quil(offer.PriceUnits), Right: true),
             new("BOND", offer => Units.Quil(offer.BondUnits), Right: true),
             new("READ/TIB", offer => Units.Quil(offer.ReadPriceUnits), Right: true),
             new("CORES", offer => $"{offer.Cores}", Right: true),
-            new("FUEL/10^12", offer => offer.Cores == 0 ? "-" : Units.FineQuil(offer.FuelPriceUnits), Right: true),
+            new("FUEL/10^12", offer => offer.Cores == 0 ? "-" : Units.Quil(offer.FuelPriceUnits), Right: true),
             new("ADDRESSES", offer => string.Join(' ', offer.Addresses), WideOnly: true)));
 
     static Command Deals(CliContext context) => Verb.Ask(
@@ -60,9 +59,9 @@ static class MarketCommand
             new("STATE", deal => deal.State),
             new("SIZE", deal => Units.Bytes(deal.PaidBytes), Right: true),
             new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
-            new("RENT/TERM", deal => Units.FineQuil(deal.CostUnits), Right: true),
-            new("READS", deal => Units.FineQuil(deal.ReadUnits), Right: true),
-            new("JOBS", deal => Units.FineQuil(deal.WorkUnits), Right: true)));
+            new("RENT/TERM", deal => Units.Quil(deal.CostUnits), Right: true),
+            new("READS", deal => Units.Quil(deal.ReadUnits), Right: true),
+            new("JOBS", deal => Units.Quil(deal.WorkUnits), Right: true)));
 
     static Command Open(CliContext context)
     {
@@ -79,7 +78,7 @@ static class MarketCommand
                 ? TokenCommand.Amount(
                     text.EndsWith(PerTiB, StringComparison.OrdinalIgnoreCase) ? text[..^PerTiB.Length] : text)
                 : await SuggestedBondAsync(admin, cancel);
-            if (await TryReadAsync(admin, cancel) is { IsOwn: false, Holder: null })
+            if (await admin.TryReadMarketAsync(cancel) is { IsOwn: false, Holder: null })
                 context.Complain("warning: this opens the account's own network, not the market that it has joined");
             await OpeningQuestion.AskAsync(context, parsed, admin, parsed.GetValue(yes), cancel);
             context.Say(parsed, "voting, and waiting until the vote is final ...");
@@ -104,7 +103,7 @@ static class MarketCommand
     {
         var view = await admin.CallAsync(MarketRoutes.GetFile, cancel);
         var file = MarketFile.Parse(view.Text);
-        if (file.Checkpoint is null && await TryReadAsync(admin, cancel) is { IsOwn: true, IsOpen: false })
+        if (file.Checkpoint is null && await admin.TryReadMarketAsync(cancel) is { IsOwn: true, IsOpen: false })
             context.Complain("warning: this describes a private network; nobody can join before `quil market open`");
         if (file.Nodes[0].Reach < Reach.Everywhere)
         {
@@ -119,27 +118,16 @@ static class MarketCommand
         return file;
     }
 
-    /// <summary>For a warning, which must not make its command fail.</summary>
-    public static async Task<MarketView?> TryReadAsync(AdminClient admin, CancellationToken cancel)
-    {
-        try
-        {
-            return await ReadAsync(admin, cancel);
-        }
-        catch (CliException)
-        {
-            return null;
-        }
-    }
-
     static void Print(Printer print, MarketView view) => print.One(view, MarketJson.Default.MarketView,
     [
-        ("market", $"{view.Filter.ToShortString()}, {(view.IsOwn ? "this network's own" : "joined")} (experimental)"),
+        ("market", view.Filter.ToShortString()
+            + (view.IsOwn ? ", this network's own" : view.IsVisited ? "" : ", joined") + " (experimental)"),
         ("state", view.IsOpen ? $"open, with a bond of {Units.Quil(view.BondUnits)}{PerTiB}" : "closed"),
         .. view.Votes.Select(static vote => ("vote", $"{vote.Member} for {Units.Quil(vote.BondUnits)}{PerTiB}")),
         ("term", Units.Duration(TimeSpan.FromSeconds(view.TermSeconds))),
         ("offers", $"{view.OfferCount}"),
-        ("deals", view.DealCount + (view.IsOwn ? "" : view.Holder is null ? " of this account" : " of this holder")),
+        ("deals", view.IsVisited ? "only its nodes and their parties list them"
+            : view.DealCount + (view.IsOwn ? "" : view.Holder is null ? " of this account" : " of this holder")),
         ("stored", $"{Units.Bytes(view.PaidBytes)} by all accounts"),
         .. LaunchText.Lines(view),
         ("frame", $"{view.Frame}, final"),

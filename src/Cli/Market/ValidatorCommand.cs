@@ -137,13 +137,13 @@ static class ValidatorCommand
             yield return ("signing key", $"{record.Key}");
             yield return ("address", string.Join(' ', record.Addresses));
             yield return ("seats", record.Draws > 0 ? $"{record.Seats}, and {record.Draws} drawn" : $"{record.Seats}");
-            yield return ("power", $"{Units.FineQuil(record.PowerUnits)}, from a bond of "
-                + $"{Units.FineQuil(record.BondUnits)} and {Units.Bytes(record.ProvedBytes)} proved");
+            yield return ("power", $"{Units.Quil(record.PowerUnits)}, from a bond of "
+                + $"{Units.Quil(record.BondUnits)} and {Units.Bytes(record.ProvedBytes)} proved");
             yield return ("work", $"{record.Votes.Count} votes, {record.MissedVotes} missed; "
                 + $"{record.Frames.Count} frames led");
             yield return ("earned", $"{Units.Quil(record.Votes.Units + record.Frames.Units)} by frame {view.Frame}");
             if (record.SlashedUnits > 0)
-                yield return ("burned", Units.FineQuil(record.SlashedUnits));
+                yield return ("burned", Units.Quil(record.SlashedUnits));
             else if (record.Seats == 0 && record.LockedUntil > view.Frame)
                 yield return ("bond", $"locked until frame {record.LockedUntil}");
         }

@@ -7,8 +7,6 @@ namespace QuilActors.Cli.Private;
 /// <summary>Opens the device of a command line, which is a folder in the user's home.</summary>
 static class PrivateDevice
 {
-    public const string FolderName = "private";
-
     /// <summary>Tells the grant command which key to presign.</summary>
     public const string KeyVariable = "QUIL_SPACE_KEY";
 
@@ -20,7 +18,7 @@ static class PrivateDevice
             ?? parsed.GetValue(context.Options.Context)) is [_, ..] and not ContextFile.Local
             ? throw new CliException(ExitCode.Usage, "Usage", "a private space is opened on this device, not on a node",
                 "leave out --endpoint, --node and --context; --home chooses another device")
-            : Path.Combine(context.ContextsHomeOf(parsed), FolderName);
+            : Path.Combine(context.ContextsHomeOf(parsed), UserKeys.DeviceName);
 
     public static PrivateOptions OptionsOf(CliContext context, ParseResult parsed, string? grantCommand = null) => new()
     {

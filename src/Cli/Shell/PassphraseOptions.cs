@@ -29,6 +29,7 @@ sealed class PassphraseOptions(string name)
         return new(() => Ask(context, parsed, isNew))
         {
             IsExplicit = isExplicit,
+            OnNewLock = path => UserKeys.FollowNode(context, parsed, path),
             // `quil up` warns for its nodes.
             OnPlain = source is null || parsed.GetValue(StopSignals.ExitWithParent) ? null : path
                 => context.Complain($"quil: {path} is not locked, although {source} is given\n"

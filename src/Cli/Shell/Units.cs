@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shell;
@@ -5,22 +6,7 @@ namespace QuilActors.Cli.Shell;
 /// <summary>Formats amounts, times and sizes for people; JSON has the exact values.</summary>
 static class Units
 {
-    const ulong UnitsPerQuil = 8_000_000_000;
-
-    /// <summary>Whole QUIL and four decimals, rounded down: integers only.</summary>
-    public static string Quil(UInt128 units)
-    {
-        var fraction = (ulong)(units % UnitsPerQuil) * 10_000 / UnitsPerQuil;
-        return string.Create(CultureInfo.InvariantCulture, $"{units / UnitsPerQuil}.{fraction:D4} QUIL");
-    }
-
-    /// <summary>Like <see cref="Quil"/>, with more decimals for a small amount such as the rent of a few MiB.</summary>
-    public static string FineQuil(UInt128 units) => units >= UnitsPerQuil / 100 ? Quil(units)
-        : string.Create(CultureInfo.InvariantCulture, $"{(decimal)units / UnitsPerQuil:0.0000######} QUIL");
-
-    /// <summary>Like <see cref="Quil"/>, with all decimals that are not zero, as for a payment.</summary>
-    public static string ExactQuil(UInt128 units) => string.Create(CultureInfo.InvariantCulture,
-        $"{units / UnitsPerQuil}{(decimal)(units % UnitsPerQuil) / UnitsPerQuil:.0000########} QUIL");
+    public static string Quil(UInt128 units) => Amounts.Quil(units);
 
     /// <summary>Date and time in the local time zone, as the dashboard shows them.</summary>
     public static string Time(Instant time) => Time(time, TimeZoneInfo.Local);

@@ -26,6 +26,8 @@ static class StorageReport
     {
         if (ErasureCode.TryParse(status.Code, out var code))
         {
+            if (code == ErasureCode.Single)
+                return $"{code}: the member's disk has the only copy, and its backups do not include that";
             return string.Create(CultureInfo.InvariantCulture, $"{code}: any {Units.Count(code.Parity, "holder")} may "
                 + $"be lost; {(double)code.N / code.K:0.##} bytes on disk for each byte");
         }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Stripes;
+
 namespace QuilActors.Cli.Stripes;
 
 /// <summary><c>quil storage</c>: manages an account's holders and stripes, through any member.</summary>
@@ -51,17 +53,36 @@ sealed class StorageVerbs(CliContext context)
     {
         var code = new Argument<string?>("code")
         { Description = "K/N, such as 4/6: any K of N pieces restore the data", Arity = ArgumentArity.ZeroOrOne };
+        var wait = new Option<bool>("--yes") { Description = "set a code although the market has too few offers" };
         return Verb.Ask(context, "code", "Show or set the erasure code; existing stripes are rewritten",
             async (parsed, admin, print, cancel) =>
             {
                 var client = new StorageClient(admin, cancel);
                 var text = parsed.GetValue(code);
+                if (ErasureCode.TryParse(text, out var wanted) && !parsed.GetValue(wait))
+                    await RequireOffersAsync(admin, await client.StatusAsync(), wanted, cancel);
                 var status = await (text is null ? client.StatusAsync() : client.SetCodeAsync(text));
                 Print(print, status, StorageReport.Code(status)
                     + (status.Code is null ? ""
                         : status.Market is not null ? "; holders are rented as needed"
                         : $"; room for {Units.Bytes(status.CapacityBytes)}"));
-            }, code);
+            }, code, wait);
+    }
+
+    static async Task RequireOffersAsync(
+        AdminClient admin, StorageStatusView status, ErasureCode code, CancellationToken cancel)
+    {
+        if (status.Market is not { BudgetUnits: var budget } || budget == 0
+            || await admin.TryReadMarketAsync(cancel) is not { IsOwn: false } market)
+            return;
+        var count = market.Offers.Where(static one => one.SizeBytes > 0).Select(static one => one.Holder)
+            .Union(status.Holders.Select(static one => one.Key)).Count();
+        if (count < code.N)
+        {
+            throw new CliException(ExitCode.Conflict, "TooFewOffers",
+                $"the code {code} needs {code.N} holders, but there are {count}, so nothing would be stored",
+                "see `quil market offers`, and choose a narrower code; or add --yes to wait for more offers");
+        }
     }
 
     Command Drain()

@@ -53,7 +53,7 @@ static class TokenCommand
                 throw new CliException(ExitCode.Usage, "Usage", "give either an amount or --all");
             var units = parsed.GetValue(amount) is { } text ? Amount(text) : (UInt128?)null;
             return parsed.GetValue(dryRun) ? run.QuoteAsync(parsed.GetValue(to)!, units) : run.TransferAsync(
-                parsed.GetValue(to)!, units, context.IsInteractive && !parsed.GetValue(yes), parsed.GetValue(wait));
+                parsed.GetValue(to)!, units, parsed.GetValue(yes), parsed.GetValue(wait));
         }, to, amount, all, dryRun, yes, wait);
     }
 

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Token;
@@ -90,31 +92,29 @@ sealed class TokenVerbs(
     /// <param name="units">Null for everything.</param>
     public async Task QuoteAsync(string to, UInt128? units)
     {
-        await PayeeAsync(to);
+        await CheckPayeeAsync(to, isAgreed: true);
         var quote = await CallAsync(QuoteRoute(units));
         context.Printer(parsed).One(quote, PaymentJson.Default.QuoteView,
-            ("amount", Units.ExactQuil(quote.Units)), ("fee", FeeOf(quote)));
+            ("amount", Units.Quil(quote.Units)), ("fee", FeeOf(quote)));
     }
 
     /// <param name="units">Null for everything.</param>
-    public async Task TransferAsync(string to, UInt128? units, bool asks, bool untilFinal)
+    public async Task TransferAsync(string to, UInt128? units, bool isAgreed, bool untilFinal)
     {
-        var (payee, quote) = (await PayeeAsync(to), await TryQuoteAsync(units));
-        var amount = (quote?.Units ?? units) is { } known ? Units.ExactQuil(known) : "everything";
+        var (payee, quote) = (await CheckPayeeAsync(to, isAgreed), await TryQuoteAsync(units));
+        var amount = (quote?.Units ?? units) is { } known ? Units.Quil(known) : "everything";
         if (quote is not null && (quote.FeeUnits > 0 || units is null))
             context.Say(parsed, $"the payee gets {amount}; the fee is {FeeOf(quote)}");
-        if (asks && !isOnMarket
-            && await CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{payee}")) is { IsKnown: false } view)
-        {
-            context.Complain($"The chain has no record of this address:\n  {view.ShownAddress}\n  {view.Address}");
-            if (view.Warning is not null)
-                context.Complain("This node may be behind; see `quil status`.");
-            await ConfirmAsync($"Coins sent to a wrong address are lost. Send {amount}?");
-        }
-        else if (asks && units is null && quote is not null)
+        if (context.IsInteractive && !isAgreed && units is null)
             await ConfirmAsync($"Send the whole balance, {amount}?");
-        var request = new TransferRequest(payee, units) { All = units is null ? true : null };
-        await FinishAsync(await PlaceAsync(isOnMarket ? MarketRoutes.Pay : TokenRoutes.Transfer, request), untilFinal);
+        var request = new TransferRequest(payee, units ?? quote?.Units) { All = units is null ? true : null };
+        var left = await FinishAsync(
+            await PlaceAsync(isOnMarket ? MarketRoutes.Pay : TokenRoutes.Transfer, request), untilFinal);
+        if (units is null && left > 0)
+        {
+            context.Say(parsed, $"{Units.Quil(left)} stay in the escrow for now; once `quil token balance --market` "
+                + "shows them as claimable, repeat this command");
+        }
     }
 
     public async Task<OrderView> PlaceAsync<TRequest>(AdminRoute<TRequest, OrderView> route, TRequest request)
@@ -135,24 +135,27 @@ sealed class TokenVerbs(
     }
 
     /// <summary>A market shows only final frames, so an order there is always followed to the end.</summary>
-    public async Task FinishAsync(OrderView order, bool untilFinal)
+    /// <returns>The balance of the escrow on a market, if that is known; otherwise zero.</returns>
+    public async Task<UInt128> FinishAsync(OrderView order, bool untilFinal)
     {
         order = await FollowAsync(order, untilFinal);
         if (!isOnMarket)
         {
             Print(order);
-            return;
+            return 0;
         }
         try
         {
             var money = await CallAsync(MarketRoutes.GetBalance);
             context.Say(parsed, $"order {order.Id} is final, {Outcome(order)}");
             Print(money with { Order = order });
+            return money.EscrowUnits;
         }
         catch (CliException)
         {
             // The order has succeeded, whether or not the balance can be read.
             Print(order);
+            return 0;
         }
     }
 
@@ -216,6 +219,29 @@ sealed class TokenVerbs(
         }
     }
 
+    async Task<Bytes32> CheckPayeeAsync(string text, bool isAgreed)
+    {
+        var to = await PayeeAsync(text);
+        // The node itself refuses a key that has signed, which is all that a checksum leaves open.
+        if (CoinAddress.HasChecksum(text))
+            return to;
+        var (asAddress, asKey) = (await LookUpAsync(to), await LookUpAsync(ChainHashes.AddressOf(to)));
+        await PayeeCheck.RequireAsync(context, new(to, asAddress.IsSeen, asKey.IsSeen, HasSignedAsKey: false), text,
+            CoinAddress.ChainOf(asKey.Shown) ?? default, isAgreed, cancel);
+        return to;
+    }
+
+    async Task<(bool IsSeen, string Shown)> LookUpAsync(Bytes32 owner)
+    {
+        if (isOnMarket)
+        {
+            var money = await CallAsync(MarketRoutes.GetBalance.With(TokenRoutes.Address, $"{owner}"));
+            return (money.CoinUnits + money.EscrowUnits + money.BondUnits > 0, money.ShownAddress);
+        }
+        var view = await CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, $"{owner}"));
+        return (view.IsKnown, view.ShownAddress);
+    }
+
     async Task ConfirmAsync(string question)
     {
         if (!await context.AgreesAsync(question, cancel))
@@ -254,21 +280,22 @@ sealed class TokenVerbs(
 
     void Print(MarketBalanceView view) => context.Printer(parsed).One(view, MarketJson.Default.MarketBalanceView,
         ("address", view.ShownAddress),
-        ("coins", $"{Units.FineQuil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"
+        ("coins", $"{Units.Quil(view.CoinUnits)}  ({Units.Count(view.Coins.Count, "coin")})"
             + (view.Warning is null ? "" : $"; {view.Warning}")),
-        ("escrow", Units.FineQuil(view.EscrowUnits)),
-        ("to claim", Units.FineQuil(view.ClaimableUnits)),
-        ("bond", Units.FineQuil(view.BondUnits)),
+        ("escrow", Units.Quil(view.EscrowUnits)),
+        ("to claim", Units.Quil(view.ClaimableUnits)),
+        ("bond", Units.Quil(view.BondUnits)),
         ("frame", $"{view.Frame} of the market, final"));
 
     static CliException Outdated() => new(ExitCode.NotFound, "NotFound",
         "the node is of version 0.6.0 or older, which keeps no orders on a market and cannot prove a payment there",
         "upgrade the node, or use the program of its version");
 
-    static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.ExactQuil(quote.FeeUnits);
+    static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.Quil(quote.FeeUnits);
 
     static string Outcome(OrderView order) => $"in frame {order.Frame}{(order.IsFinal ? "" : ", not final yet")}"
-        + (order.FeeUnits is { } fee ? $", for a fee of {fee} units" : "");
+        + (order.FeeUnits is { } fee ? $", for a fee of {Units.Quil(fee)}" : "")
+        + (order.Coin is { } coin ? $"; the payment's id is {HistoryVerb.ShortId($"{coin}")}" : "");
 
     static string StateOf(OrderView order)
         => order.Phase != "Done" ? order.Phase.ToLowerInvariant() : order.IsFinal ? "final" : "included";

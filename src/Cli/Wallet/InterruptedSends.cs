@@ -69,10 +69,11 @@ sealed class InterruptedSends(WalletSession session)
     }
 
     static bool Repeats(OrderGoal? goal, TrackedOrder order)
-        => order.Goal!.Equals(goal) && order.Status != OrderStatus.Failed;
+        => order.Status != OrderStatus.Failed
+            && goal == (order.Goal!.Kind == GoalKind.PayAll ? OrderGoal.PayAll(order.Goal.To) : order.Goal);
 
     static string AmountOf(TrackedOrder order)
-        => order.Units == 0 && order.Goal!.Kind == GoalKind.PayAll ? "all money" : Units.ExactQuil(order.Units);
+        => order.Units == 0 && order.Goal!.Kind == GoalKind.PayAll ? "all money" : Units.Quil(order.Units);
 
     void Report(TrackedOrder order, SendMark mark)
     {

@@ -6,7 +6,6 @@ using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Wallet;
 
@@ -20,7 +19,7 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
     readonly Argument<string?> _amount = new("amount")
     { Description = "amount in QUIL, e.g. 1.5; the fee is added", Arity = ArgumentArity.ZeroOrOne };
     readonly Option<bool> _all = Flag("--all", "send the whole balance, less the fee");
-    readonly Option<bool> _yes = Flag("--yes", "do not ask after showing the fee");
+    readonly Option<bool> _yes = Flag("--yes", "do not ask after showing the fee, nor about an unknown address");
     readonly Option<bool> _dryRun = Flag("--dry-run", "only show the amount and the fee");
     readonly Option<bool> _again = Flag("--again", "pay although an interrupted command has placed the same payment");
     readonly Option<bool> _takeOver = Flag("--take-over",
@@ -89,10 +88,11 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
             if (earlier is not null && await ContinueAsync(parsed, session, earlier, cancel))
                 return;
         }
-        await RequireAddressAsync(parsed, session, goal.To, cancel);
+        await PayeeCheck.RequireAsync(context, await session.Link.PayeeAsync(goal.To).WaitAsync(cancel),
+            parsed.GetValue(_to)!, session.Wallet.Chain, isDryRun || parsed.GetValue(_yes), cancel);
         var quoted = await session.Link.QuoteAsync(goal).WaitAsync(cancel);
         var (units, fee) = quoted.Quote ?? throw NotSent(
-            $"{quoted.Failure}; the wallet has {Units.ExactQuil(session.Link.Coins.Units)} in coins");
+            $"{quoted.Failure}; the wallet has {Units.Quil(session.Link.Coins.Units)} in coins");
         var to = CoinAddress.Format(goal.To, session.Wallet.Chain);
         if (isDryRun)
         {
@@ -102,25 +102,12 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
         var replacement = ReplacementOf(parsed, key, session.Link.Coins.Escrow);
         var payee = goal.To == ChainHashes.AddressOf(session.Wallet.Record.Owner) ? "this wallet itself" : to;
         await ConfirmAsync(
-            parsed, $"{Units.ExactQuil(units)} to {payee}, for a fee of {Units.ExactQuil(fee)}", cancel);
+            parsed, $"{Units.Quil(units)} to {payee}, for a fee of {Units.Quil(fee)}", cancel);
         if (replacement is not null)
             await TakeOverAsync(session, key, replacement, cancel);
-        using var placed = await sends.PlaceAsync(goal, cancel);
+        using var placed = await sends.PlaceAsync(goal with { Units = units }, cancel);
         session.Say("waiting until the payment is final ...");
         Report(parsed, session, placed with { Order = await FollowAsync(session, placed.Order, cancel) });
-    }
-
-    /// <summary>Keys are shown in hex too, and nobody could spend what is sent to one.</summary>
-    async Task RequireAddressAsync(ParseResult parsed, WalletSession session, Bytes32 to, CancellationToken cancel)
-    {
-        if (to.IsZero)
-            throw new CliException(ExitCode.Usage, "BadId", "nobody owns the address that is all zeros");
-        if (Bytes32.TryParse(parsed.GetValue(_to)!.Trim(), out _)
-            && await session.Link.IsKnownKeyAsync(to).WaitAsync(cancel))
-        {
-            throw new CliException(ExitCode.Usage, "BadId", "this is the public key of a holder or an account",
-                $"its address is {CoinAddress.Format(ChainHashes.AddressOf(to), session.Wallet.Chain)}");
-        }
     }
 
     /// <returns>False if the earlier order has failed, so that the payment must still be made.</returns>
@@ -191,7 +178,8 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
         if (order.Status == OrderStatus.Final)
         {
             Print(parsed, new PaymentView(CoinAddress.Format(order.Goal!.To, session.Wallet.Chain), order.Units,
-                order.Burned, IsFinal: true, order.Id, order.Frame, followed.WasInterrupted));
+                order.Burned, IsFinal: true, order.Id, order.Frame, followed.WasInterrupted)
+            { Coin = order.Coin });
         }
         followed.Mark.SetReported();
         if (order.Status == OrderStatus.Failed)
@@ -205,7 +193,10 @@ sealed class SendVerb(CliContext context, WalletChoice choice)
 
     void Print(ParseResult parsed, PaymentView view) => context.Printer(parsed).One(
         view, WalletJson.Default.PaymentView,
-        (view.IsFinal ? "paid" : "amount", Units.ExactQuil(view.Units)), ("to", view.To),
-        ("fee", Units.ExactQuil(view.FeeUnits)),
-        view.IsFinal ? ("final", $"in frame {view.Frame}") : ("dry run", "nothing was sent"));
+    [
+        (view.IsFinal ? "paid" : "amount", Units.Quil(view.Units)), ("to", view.To),
+        ("fee", Units.Quil(view.FeeUnits)),
+        view.IsFinal ? ("final", $"in frame {view.Frame}") : ("dry run", "nothing was sent"),
+        .. view.Coin is { } coin ? [("id", HistoryVerb.ShortId($"{coin}"))] : ((string, string)[])[],
+    ]);
 }

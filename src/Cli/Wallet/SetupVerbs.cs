@@ -1,4 +1,5 @@
 using QuilActors.Cli.Accounts;
+using QuilActors.Host.Setup;
 using QuilActors.Host.Wallets;
 using QuilActors.Protocols.Stripes;
 
@@ -48,7 +49,13 @@ sealed class SetupVerbs(CliContext context, WalletChoice choice)
             var phrase = await PhraseInput.ReadKeyAsync(context, parsed.GetValue(words), cancel);
             var key = kind is OfWallet or OfHolder ? WalletKey.Own(phrase)
                 : Choose(parsed, await MarketVisit.DiscoverAsync(file, phrase, cancel), kind is OfAccount);
-            if (wallet.Has(key, file))
+            var exists = wallet.Has(key, file);
+            if (exists && KeyLock.IsLocked(wallet.KeyFile) && !context.Options.Passphrase.IsGiven(context, parsed))
+            {
+                throw new CliException(ExitCode.Conflict, "Locked", $"the wallet '{wallet.Name}' has these words "
+                    + "already, and is locked", "if you have forgotten its passphrase, add --name NEW");
+            }
+            if (exists)
                 wallet.CheckKey();
             else
                 wallet.Create(key, file, MarketSource.Resolve(source), IsLocked(parsed));
@@ -84,16 +91,20 @@ sealed class SetupVerbs(CliContext context, WalletChoice choice)
         _ => throw new CliException(ExitCode.Usage, "Usage", "--of must be wallet, holder or account"),
     };
 
-    bool IsLocked(ParseResult parsed) => context.Options.Passphrase.IsGiven(context, parsed);
+    bool IsLocked(ParseResult parsed) => context.Options.Passphrase.IsGiven(context, parsed)
+        || UserKeys.HasLockedNode(context.ContextsHomeOf(parsed));
 
     WalletKey Choose(ParseResult parsed, MoneyDiscovery found, bool isOfAccount)
     {
         var (own, account) = (found.Own, found.Account);
-        if (isOfAccount || (!own.HasMoney && (account.HasMoney || found.AreReplaced)))
+        if (isOfAccount || found.Owner == WordsOwner.Account)
         {
             if (found.AreReplaced)
                 throw RestoreVerb.ErrorOf(MoneyDiscovery.Replaced);
-            context.Say(parsed, "these are an account's words; the wallet has the account's money on the market");
+            if (account.HasMoney)
+                context.Say(parsed, "these are an account's words; the wallet has the account's money on the market");
+            else
+                context.Complain("warning: as an account's, these words have no money on this market");
             return account.Key;
         }
         if (!own.HasMoney)

@@ -61,10 +61,10 @@ sealed class WalletCommand(CliContext context)
     static IEnumerable<(string, string)> Lines(WalletBalanceView view)
     {
         yield return ("address", view.ChainAddress);
-        yield return ("balance", $"{Units.FineQuil(view.Units)}  ({Units.Count(view.Coins, "coin")}"
-            + (view.ClaimableUnits > 0 ? $", and {Units.FineQuil(view.ClaimableUnits)} in the escrow)" : ")"));
+        yield return ("balance", $"{Units.Quil(view.Units)}  ({Units.Count(view.Coins, "coin")}"
+            + (view.ClaimableUnits > 0 ? $", and {Units.Quil(view.ClaimableUnits)} in the escrow)" : ")"));
         if (view.LockedUnits > 0)
-            yield return ("locked", $"{Units.FineQuil(view.LockedUnits)} more, as a holder's bond or for deals");
+            yield return ("locked", $"{Units.Quil(view.LockedUnits)} more, as a holder's bond or for deals");
         if (view.OpenPayments > 0)
             yield return ("not final", $"{Units.Count(view.OpenPayments, "payment")}, not yet deducted");
         yield return ("frame", $"{view.Frame}, final");

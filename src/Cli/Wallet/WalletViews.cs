@@ -41,7 +41,11 @@ sealed record WalletBalanceView(string Name, string ChainAddress, Bytes32 Addres
 /// <param name="Order">Absent with <c>--dry-run</c>, like the frame.</param>
 /// <param name="WasInterrupted">An earlier command placed this payment, and this one has only completed it.</param>
 sealed record PaymentView(
-    string To, UInt128 Units, UInt128 FeeUnits, bool IsFinal, long? Order, ulong? Frame, bool WasInterrupted);
+    string To, UInt128 Units, UInt128 FeeUnits, bool IsFinal, long? Order, ulong? Frame, bool WasInterrupted)
+{
+    /// <summary>The id of the payee's coin, which the payee's history has too.</summary>
+    public Bytes32? Coin { get; init; }
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -31,8 +31,10 @@ sealed class AccountEndpoints(AdminContext context) : ICommandPalette
     {
         var request = await AccountRoutes.JoinMarket.ReadAsync(http)
             ?? throw AdminException.BadRequest("the body must be JSON with the fields market and budgetUnits");
-        var answer = await context.Actors.Storage.Ask<object>(
-            new JoinMarket(request.Market, request.BudgetUnits), StorageCommand.Timeout, http.RequestAborted);
+        var isEmpty = request.BudgetUnits == 0
+            && (await context.Files.AskAsync(new GetStorageUse(), http.RequestAborted)).Blocks.LiveBytes == 0;
+        var join = new JoinMarket(request.Market, request.BudgetUnits) { IsEmpty = isEmpty };
+        var answer = await context.Actors.Storage.Ask<object>(join, StorageCommand.Timeout, http.RequestAborted);
         if (answer is StorageRefused refused)
             throw StripeEndpoints.ErrorOf(refused);
         return (PurchaseView)answer;

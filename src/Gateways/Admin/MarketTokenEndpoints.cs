@@ -13,8 +13,8 @@ namespace QuilActors.Gateways.Admin;
 /// <param name="find">Throws an <see cref="AdminException"/> if the node has no market.</param>
 sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPayer?> payer) : ICommandPalette
 {
-    const string Kept = "see `quil token balance --market`; a bond, reserved rent and an account's budget stay in the "
-        + "escrow";
+    const string Kept = "see `quil token balance --market`; `quil account leave` frees an account's budget and "
+        + "reserved rent, and `quil holder leave` a bond";
 
     public string Name => "market";
 
@@ -69,7 +69,11 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
     }
 
     async Task<OrderGoal> GoalAsync<T>(HttpContext http, AdminRoute<TransferRequest, T> route)
-        => PaymentViews.GoalOf(await route.ReadAsync(http, (await find()).Client.Genesis.Chain));
+    {
+        var client = (await find()).Client;
+        var goal = PaymentViews.GoalOf(await route.ReadAsync(http, client.Genesis.Chain));
+        return PaymentViews.Checked(goal, Require(await client.PayeeAsync(goal.To)), client.Genesis.Chain);
+    }
 
     async Task<TrackedOrder> PlaceAsync(OrderGoal goal) => Accepted(await Payer.PlaceAsync(await find(), goal));
 

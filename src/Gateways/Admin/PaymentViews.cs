@@ -18,6 +18,7 @@ static class PaymentViews
             IsFinal = order.IsFinal,
             Reverts = order.Reverts,
             Description = order.Description,
+            Coin = order.Coin,
         };
 
     public static long OrderIdOf(HttpContext http)
@@ -26,11 +27,15 @@ static class PaymentViews
 
     public static OrderGoal GoalOf(TransferRequest? asked) => asked switch
     {
-        { To: { } to, All: true, Units: null } => OrderGoal.PayAll(to),
+        { To: { } to, All: true, Units: var most } when most != 0 => OrderGoal.PayAll(to, most ?? 0),
         { To: { } to, All: not true, Units: { } units } when units > 0 => OrderGoal.Pay(to, units),
         _ => throw AdminException.BadRequest(
             "'to' must be an address, and either 'units' must be greater than zero or 'all' must be true"),
     };
+
+    /// <summary>A request keeps only the 32 bytes of its payee, so this cannot miss a checksum.</summary>
+    public static OrderGoal Checked(OrderGoal goal, Payee payee, ChainId chain)
+        => payee.Refusal(hasChecksum: true, chain) is { } refusal ? throw AdminException.BadRequest(refusal) : goal;
 
     /// <summary>The payment of a quote, whose fee does not depend on the payee.</summary>
     public static OrderGoal QuotedGoalOf(HttpContext http) => http.OptionalText(TokenRoutes.Units) switch

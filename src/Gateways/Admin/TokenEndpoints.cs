@@ -97,8 +97,12 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     async Task<OrderView> TransferAsync(HttpContext http)
     {
         var goal = PaymentViews.GoalOf(await ReadAsync(http, TokenRoutes.Transfer));
-        return await AnswerAsync(
-            goal.Kind == GoalKind.Pay ? new PayOrder(goal.To, goal.Units) : new PayAllOrder(goal.To));
+        var asKey = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(ChainHashes.AddressOf(goal.To)));
+        var asAddress = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(goal.To));
+        var payee = new Payee(goal.To, asAddress.IsKnown, asKey.IsKnown, asKey.HasSigned) { IsCoin = asAddress.IsCoin };
+        PaymentViews.Checked(goal, payee, context.Views.Chain);
+        return await AnswerAsync(goal.Kind == GoalKind.Pay
+            ? new PayOrder(goal.To, goal.Units) : new PayAllOrder(goal.To) { Most = goal.Units });
     }
 
     async Task<QuoteView> QuoteAsync(HttpContext http)

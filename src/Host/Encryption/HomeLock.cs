@@ -22,14 +22,15 @@ static class HomeLock
             .Select(static path => RealPath.Of(Path.GetFullPath(path)) ?? path)];
     }
 
+    /// <param name="paths">The key files.</param>
     /// <param name="next">The lock that all files get; null leaves them unlocked.</param>
     /// <returns>The number of files.</returns>
     /// <exception cref="SetupException">If the passphrase is missing or wrong, nothing has changed.</exception>
-    public static int Apply(IEnumerable<NodeSettings> nodes, KeyLock? next)
+    public static int Apply(IEnumerable<string> paths, KeyLock? next)
     {
         try
         {
-            var files = nodes.SelectMany(FilesOf).Distinct().ToDictionary(static path => path,
+            var files = paths.Distinct().ToDictionary(static path => path,
                 path => KeyLock.Current.TryRead(path) ?? next?.TryRead(path) ?? KeyLock.Current.Read(path));
             foreach (var (path, content) in files)
                 SecretFile.Write(path, next?.Lock(content) ?? content);

@@ -81,7 +81,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     public StoreMarkFiles Store
         => new(Name, Layout.KeyFile, DataPath, Path.Combine(Layout.Folder, "admin.token"));
 
-    string DataPath => Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(Layout.Folder, Data)));
+    public string DataPath => Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(Layout.Folder, Data)));
 
     /// <summary>Absent without relays, because earlier releases reject the key.</summary>
     string RelaysField => Relays.Count == 0 ? "" : $", relays = [{string.Join(", ", Relays.Select(Quote))}]";

@@ -41,6 +41,12 @@ sealed class KeyLock(Func<Passphrase?> ask)
     /// <summary>Called with the first key file that stays in plain text.</summary>
     public Action<string>? OnPlain { get; init; }
 
+    /// <summary>Called with the first key file of a node that this lock protects, before that is written.</summary>
+    public Action<string>? OnNewLock { get; init; }
+
+    /// <summary>Null if none is given or typed.</summary>
+    public Passphrase? Passphrase => _passphrase.Value;
+
     /// <summary>The spelling that fits the files. Null until the passphrase was needed.</summary>
     public string? UsedPassphrase
         => _first?.Spelling ?? (_passphrase.IsValueCreated ? _passphrase.Value?.Preferred : null);

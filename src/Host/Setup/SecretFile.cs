@@ -58,6 +58,8 @@ public static class SecretFile
         // Reading refuses a wrong passphrase, under which the new key would be lost.
         if (isLocked && model is not null)
             KeyLock.Current.Read(model);
+        else if (isLocked)
+            KeyLock.Current.OnNewLock?.Invoke(path);
         Write(path, isLocked ? KeyLock.Current.Lock(content) : content);
         if (!isLocked)
             KeyLock.Current.ReportPlain(path);

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Market;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Gateways.Admin;
 using QuilActors.Host.Net;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -59,6 +61,16 @@ sealed class MarketVisit(Func<MarketFile, IMarketClient> clientOf)
                 phrase, async key => Require(await client.AccountAsync(key).WaitAsync(cancel)));
         });
 
+    /// <exception cref="MarketUnavailableException">The market does not answer.</exception>
+    public static Task<MarketView> ReadOffersAsync(
+        MarketFile file, IEnumerable<TrustedCheckpoint> stored, CancellationToken cancel)
+        => RunAsync(async visit =>
+        {
+            var client = Require(await visit.ReachAsync(file, stored, cancel));
+            var (head, offers) = Require(await client.OffersAsync().WaitAsync(cancel));
+            return MarketViews.Of(file.Genesis, head.Frame, head.Totals, offers, []) with { IsVisited = true };
+        });
+
     /// <summary>Tries the known nodes until one gives a verified answer. The client then stays with that one.
     /// </summary>
     /// <param name="stored">The checkpoints of earlier visits, which also name the validators' addresses.</param>
@@ -77,6 +89,6 @@ sealed class MarketVisit(Func<MarketFile, IMarketClient> clientOf)
         }
     }
 
-    static T Require<T>(MarketResult<T> result) where T : class => result.Value
+    public static T Require<T>(MarketResult<T> result) where T : class => result.Value
         ?? throw new MarketUnavailableException(result.Failure!, "check this computer's connection and clock");
 }

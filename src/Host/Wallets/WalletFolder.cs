@@ -36,9 +36,9 @@ sealed class WalletFolder
 
     public CheckpointFile Checkpoints => new(KeyFile, MarketPath);
 
-    static JsonTypeInfo<WalletRecord> RecordType => WalletRecordJson.Default.WalletRecord;
+    public string KeyFile => Path.Combine(Folder, "wallet.key");
 
-    string KeyFile => Path.Combine(Folder, "wallet.key");
+    static JsonTypeInfo<WalletRecord> RecordType => WalletRecordJson.Default.WalletRecord;
 
     string RecordFile => Path.Combine(Folder, "wallet.json");
 

@@ -1,5 +1,6 @@
 using QuilActors.Actors.Market;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
@@ -76,10 +77,8 @@ sealed class WalletLink
         return (quote, failure);
     }
 
-    /// <summary>Whether the market has money that these bytes own as a public key.</summary>
-    public async Task<bool> IsKnownKeyAsync(Bytes32 key)
-        => (await _money.Client.HolderAsync(key, [])).Value is { } position
-            && (position.Coins.Count > 0 || position.Escrow.Balance > 0 || position.Escrow.Bond > 0);
+    /// <exception cref="MarketUnavailableException">The market does not answer.</exception>
+    public async Task<Payee> PayeeAsync(Bytes32 to) => MarketVisit.Require(await _money.Client.PayeeAsync(to));
 
     /// <summary>After a failure, nothing is stored or sent.</summary>
     public async Task<(TrackedOrder? Order, string? Failure)> PlaceAsync(OrderGoal goal)

@@ -14,6 +14,9 @@ sealed record MarketView(
 {
     internal const int ItemsMax = 200;
 
+    /// <summary>A command has read it without a node, and knows no deals.</summary>
+    internal bool IsVisited { get; init; }
+
     public bool IsOpen => BondUnits > 0;
 
     /// <summary>The key of the holder whose deals are listed; absent at a member.</summary>

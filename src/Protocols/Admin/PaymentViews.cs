@@ -12,8 +12,9 @@ namespace QuilActors.Protocols.Admin;
 sealed record QuoteView(UInt128 Units, UInt128 FeeUnits);
 
 /// <summary>A final change of a wallet's money.</summary>
-/// <param name="Kind">One of: received, sent, claimed (earnings or escrow became a coin), fee (of an order that paid
-/// nobody), funded (coins went into the escrow), spent (by a request that is no traced order of this wallet).</param>
+/// <param name="Kind">One of: received (from somebody else), sent, claimed (earnings or escrow became a coin), fee (of
+/// an order that paid nobody), funded (coins went into the escrow), spent (by a request that is no traced order of this
+/// wallet), change (of such a request), found (a payment or change), summed (small receipts).</param>
 /// <param name="Frame">The frame that made it, or else the one in which it was noticed.</param>
 /// <param name="Seen">When the wallet noticed it.</param>
 /// <param name="To">The payee's address with its chain's id.</param>
@@ -21,13 +22,17 @@ sealed record QuoteView(UInt128 Units, UInt128 FeeUnits);
 sealed record HistoryView(
     string Kind, UInt128 Units, UInt128 FeeUnits, ulong Frame, Instant Seen, string? To, long? Order)
 {
+    /// <summary>The id of the coin in hex, by which payer and payee know a payment.</summary>
+    public string? Coin { get; init; }
+
     public static HistoryView Of(HistoryEntry entry, ChainId chain) => new(
         $"{entry.Kind}".ToLowerInvariant(), entry.Units, entry.Fee, entry.Frame, entry.Seen,
-        entry.To is { } to ? CoinAddress.Format(to, chain) : null, entry.Order == 0 ? null : entry.Order);
+        entry.To is { } to ? CoinAddress.Format(to, chain) : null, entry.Order == 0 ? null : entry.Order)
+    { Coin = entry.Coin?.ToString() };
 }
 
 /// <summary>A wallet's history.</summary>
-/// <param name="Items">The newest 1,000 entries, newest first.</param>
+/// <param name="Items">At most 1,000 entries, newest first.</param>
 /// <param name="Dropped">The number of older entries that are no longer kept.</param>
 /// <param name="Warning">Why it may be incomplete.</param>
 sealed record HistoryList(IReadOnlyList<HistoryView> Items, long Dropped, string? Warning = null)

@@ -69,7 +69,7 @@ public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 /// <param name="Units">The amount in units.</param>
 public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units)
 {
-    /// <summary>In place of an amount: the whole balance, less the fees.</summary>
+    /// <summary>The whole balance, less the fees. An amount is then the most that is sent.</summary>
     public bool? All { get; init; }
 }
 
@@ -95,4 +95,7 @@ public sealed record OrderView(long Id, string Phase, string Reason, ulong Frame
     public int Reverts { get; init; }
 
     public string Description { get; init; } = "";
+
+    /// <summary>The id of the payee's coin, which the payee's history has too.</summary>
+    public Bytes32? Coin { get; init; }
 }

@@ -19,6 +19,8 @@ static class CoinAddress
     public static ChainId? ChainOf(string text)
         => Decode(text.Trim()) is { Length: > Bytes32.Length } bytes ? ChainId.Read(bytes) : null;
 
+    public static bool HasChecksum(string text) => Decode(text.Trim()) is not null;
+
     /// <summary>Why the text must not be used on this chain; null unless it is an address of another one.</summary>
     public static string? ChainFault(string text, ChainId chain) => ChainOf(text) is { } named && named != chain
         ? $"this address is of another chain, {named}, and its owner would not see coins on this one, {chain}; ask "

@@ -26,6 +26,8 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
 
     public UInt128 Units => Funds.Sum(Coins);
 
+    public bool IsSeen => Coins.Count > 0 || Escrow.Funded > 0 || Escrow.HasOwnerSigned();
+
     public string? Warning => !IsPartial ? null : $"only the {Coins.Count} largest coins are counted"
         + (Level == 0 ? ", because the market's node is of version 0.6.0 or older" : "");
 
@@ -47,6 +49,7 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
         => new(mark.ExecutedUpTo, Head.Frame, mark.ExecutedUpTo, funds, traced)
         {
             IsFinal = true,
+            Time = Head.Time,
             Oldest = ulong.MaxValue,
             Expires = Head.Frame + MarketHead.RequestFrames,
             Proved = Coins.Concat(Found).DistinctBy(static coin => coin.Id).ToDictionary(static coin => coin.Id),

@@ -62,6 +62,8 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
     {
         if (text.Length > BytesMax)
             throw new GenesisException($"a market file has at most {BytesMax} bytes");
+        if (string.IsNullOrWhiteSpace(text.TrimStart('\uFEFF')))
+            throw new GenesisException("the file is empty, as after a `quil market file` that has failed");
         try
         {
             using var document = JsonDocument.Parse(text.TrimStart('\uFEFF'));

@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Orders;
 
 namespace QuilActors.Protocols.Market;
 
@@ -12,6 +13,7 @@ enum MarketCall : byte
     Trail = 4,
     Level = 5,
     Coins = 6,
+    Origins = 7,
 }
 
 /// <summary>The first byte of a response. Any but <see cref="Ok"/> is followed by a reason.</summary>
@@ -44,6 +46,8 @@ static class MarketWire
 
     public static byte[] Encode(TrailQuery query) => [(byte)MarketCall.Trail, .. Canonical.ToArray(query)];
 
+    public static byte[] Encode(OriginQuery query) => [(byte)MarketCall.Origins, .. Canonical.ToArray(query)];
+
     public static byte[] Encode(Request request) => [(byte)MarketCall.Submit, .. Canonical.ToArray(request)];
 
     public static byte[] Encode(MarketAnswer answer)
@@ -52,14 +56,15 @@ static class MarketWire
 
     public static byte[] Encode(MarketReply reply, string reason) => [(byte)reply, .. Encoding.ASCII.GetBytes(reason)];
 
-    /// <returns>A <see cref="MarketQuery"/>, a <see cref="TrailQuery"/>, a <see cref="Request"/> or
-    /// a <see cref="MarketCall"/> without a body; null if malformed.</returns>
+    /// <returns>A query, a <see cref="Request"/> or a <see cref="MarketCall"/> without a body; null if malformed.
+    /// </returns>
     public static object? ReadCall(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [(byte)MarketCall.Query, .. var body] when Canonical.TryRead<MarketQuery>(body, out var query) => query,
         [(byte)MarketCall.Coins, .. var body] when Canonical.TryRead<CoinCall>(body, out var call) => call.Query,
         [(byte)MarketCall.Submit, .. var body] when Canonical.TryRead<Request>(body, out var request) => request,
         [(byte)MarketCall.Trail, .. var body] when Canonical.TryRead<TrailQuery>(body, out var trail) => trail,
+        [(byte)MarketCall.Origins, .. var body] when Canonical.TryRead<OriginQuery>(body, out var origins) => origins,
         [(byte)MarketCall.Genesis] => MarketCall.Genesis,
         [(byte)MarketCall.Level] => MarketCall.Level,
         _ => null,

@@ -15,7 +15,7 @@ static class AccountRoutes
     public static readonly AdminRoute<JoinMarketRequest, PurchaseView> JoinMarket = new(
         "PUT account/market", "Join a market, or change the budget", PurchaseJson.Default)
     {
-        Commands = "quil account join",
+        Commands = "quil account join, quil account leave",
         RequiredFields = ["budgetUnits"],
         RequestBytesMax = 256 << 10,
         IsLongRunning = true,

@@ -59,6 +59,9 @@ public sealed class GoldenBinaryTests
         ("market.ReleaseAllowance", Canonical.ToArray(new PricedRequest(new ReleaseAllowance(
             Hashes.Sha256([1]), Hashes.Sha256([2]), 3, 4)).ToRequest(default, 0, 5, default).Signed(new byte[32]))),
         ("1001:wallet.orders.2", SampleOrders()),
+        ("keys.object", Protocols.Os.ObjectKey.Wrap(
+            Protocols.Os.ObjectKey.WrappingKey(SampleKeys.Rotate().Newest.Span, default),
+            default, new byte[32], new byte[12])),
         ("coins.pay", new Pay([Hashes.Sha256([1])], [new(Hashes.Sha256([2]), 3), new(Hashes.Sha256([4]), 5)])),
         ("market.Ticket", Canonical.ToArray(new PricedRequest(new Ticket(new(8, Hashes.Sha256([1])), 2, new byte[4], 3))
             .ToRequest(default, 0, 5, default).Signed(new byte[32]))),
@@ -93,7 +96,8 @@ public sealed class GoldenBinaryTests
 
     static OrderBook SampleOrders()
     {
-        var (book, owner) = (new OrderBook { IsExtended = true, Mark = new(1, 2, 3) }, Hashes.Sha256([4]));
+        var (book, owner) = (new OrderBook { IsExtended = true, HasCoinIds = true }, Hashes.Sha256([4]));
+        book.Mark = new(1, 2, 3);
         book.Bind(Hashes.Sha256([5]), owner);
         book.Add(OrderGoal.Pay(Hashes.Sha256([6]), 7), new(8)).SignBy = new(9);
         book.Add(OrderGoal.Submit(new(new Split(Hashes.Sha256([10]), [11, 12]))), new(13));

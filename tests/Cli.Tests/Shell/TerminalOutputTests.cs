@@ -36,10 +36,10 @@ public sealed class TerminalOutputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_a_terminal_gets_local_times_and_rounded_amounts()
+    public async Task Only_a_terminal_gets_local_times_and_amounts_in_quil()
     {
-        Assert.Matches(@" 0\.0333 .* \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\n", await RunAsync("earn history", 80));
-        Assert.Contains("0.1000 QUIL = 0.0333 QUIL", await RunAsync("earn now", 80), StringComparison.Ordinal);
+        Assert.Matches(@" 0\.03333333325 .* \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\n", await RunAsync("earn history", 80));
+        Assert.Contains("0.03333333325 QUIL", await RunAsync("earn now", 80), StringComparison.Ordinal);
         Assert.Matches(@" 266666666 .*\dT[\d:.]+Z", await RunAsync("earn history", null));
         Assert.Contains(Key, await RunAsync("fs ls docs", null), StringComparison.Ordinal);
         Assert.Contains(Key, await RunAsync("fs ls docs -o wide", 80), StringComparison.Ordinal);

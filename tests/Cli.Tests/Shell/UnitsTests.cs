@@ -7,17 +7,17 @@ public sealed class UnitsTests
     [Theory]
     [InlineData("0", "0.0000 QUIL")]
     [InlineData("8000000000", "1.0000 QUIL")]
-    [InlineData("7999999999", "0.9999 QUIL")]
+    [InlineData("7999999999", "0.999999999875 QUIL")]
     [InlineData("400000000000", "50.0000 QUIL")]
-    [InlineData("340282366920938463463374607431768211455", "42535295865117307932921825928.9710 QUIL")]
-    public void Amounts_are_rounded_down_and_never_lose_integers(string units, string text)
+    [InlineData("340282366920938463463374607431768211455", "42535295865117307932921825928.971026431875 QUIL")]
+    public void Amounts_are_exact(string units, string text)
         => Assert.Equal(text, Units.Quil(UInt128.Parse(units, System.Globalization.CultureInfo.InvariantCulture)));
 
     [Theory]
     [InlineData(8_000_000_000, "1.0000 QUIL")]
     [InlineData(987_600_000, "0.12345 QUIL")]
     [InlineData(1, "0.000000000125 QUIL")]
-    public void A_payment_is_shown_exactly(ulong units, string text) => Assert.Equal(text, Units.ExactQuil(units));
+    public void A_payment_is_shown_exactly(ulong units, string text) => Assert.Equal(text, Units.Quil(units));
 
     [Theory]
     [InlineData(0, "0 B")]

@@ -2,17 +2,21 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Tests.Token;
 
 /// <summary>Against a server whose order is included at once, and final when it is asked about.</summary>
 public sealed class TransferTests : IAsyncLifetime
 {
-    static readonly string Payee = CoinAddress.Format(default);
+    static readonly Bytes32 Hex = new([.. Enumerable.Repeat((byte)7, 32)]);
+    static readonly string Payee = CoinAddress.Format(Hex);
 
     readonly WebApplication _app;
-    bool _isKnown, _isPaid;
+    Bytes32 _known;
+    bool _isPaid;
 
     public TransferTests()
     {
@@ -23,8 +27,9 @@ public sealed class TransferTests : IAsyncLifetime
         {
             var isPost = HttpMethods.IsPost(http.Request.Method);
             _isPaid |= isPost;
+            var isKnown = http.Request.Query["address"] == $"{_known}";
             return http.Response.WriteAsync(http.Request.Path == "/api/v1/token"
-                ? $$"""{"isKnown":{{(_isKnown ? "true" : "false")}},"warning":"9 frames behind"}"""
+                ? $$"""{"isKnown":{{(isKnown ? "true" : "false")}},"warning":"9 frames behind"}"""
                 : $$"""{"id":7,"phase":"Done","reason":"","frame":5,"isFinal":{{(isPost ? "false" : "true")}}}""");
         });
     }
@@ -38,26 +43,35 @@ public sealed class TransferTests : IAsyncLifetime
     [InlineData(false, "\n", "--quiet", true, false)]
     [InlineData(false, " Y\n", "--no-color", true, true)]
     [InlineData(false, "", "--yes", false, true)]
-    [InlineData(false, null, "--no-color", false, true)]
+    [InlineData(false, null, "--no-color", false, false)]
     [InlineData(true, "", "--no-color", false, true)]
-    public async Task Only_a_person_who_pays_an_unknown_address_is_asked(
+    public async Task Unknown_hex_digits_are_paid_only_with_the_user_s_agreement(
         bool isKnown, string? typed, string flag, bool isAsked, bool isPaid)
     {
-        _isKnown = isKnown;
-        var (exit, text) = await RunAsync(typed, "transfer", Payee, "1", flag);
+        _known = isKnown ? Hex : default;
+        var (exit, text) = await RunAsync(typed, "transfer", $"{Hex}", "1", flag);
         Assert.Equal((isAsked, isPaid, isPaid), (text.Contains("[y/N]", StringComparison.Ordinal), _isPaid, exit == 0));
     }
 
     [Fact]
+    public async Task A_public_key_is_never_paid_and_the_refusal_names_its_address()
+    {
+        _known = ChainHashes.AddressOf(Hex);
+        var (exit, text) = await RunAsync(null, "transfer", $"{Hex}", "1", "--yes");
+        Assert.Equal((ExitCode.Usage, false), (exit, _isPaid));
+        Assert.Contains(CoinAddress.Format(_known, default), text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_mistyped_address_is_not_paid() => Assert.Equal(
-        (ExitCode.Usage, false), ((await RunAsync(null, "transfer", "quil1p" + Payee[6..], "1")).Exit, _isPaid));
+        (ExitCode.Usage, false), ((await RunAsync(null, "transfer", "quil1z" + Payee[6..], "1")).Exit, _isPaid));
 
     [Theory]
     [InlineData(0u, ExitCode.Ok)]
     [InlineData(1u, ExitCode.Usage)]
     public async Task Only_an_address_of_the_node_s_chain_is_paid(uint chain, int exit) => Assert.Equal(
         (exit, exit == ExitCode.Ok),
-        ((await RunAsync(null, "transfer", CoinAddress.Format(default, new ChainId(chain)), "1")).Exit, _isPaid));
+        ((await RunAsync(null, "transfer", CoinAddress.Format(Hex, new ChainId(chain)), "1")).Exit, _isPaid));
 
     [Theory]
     [InlineData("claim", @"(?s)included +in frame 5, not final yet.*quil token wait 7")]

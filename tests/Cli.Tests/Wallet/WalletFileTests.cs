@@ -90,6 +90,41 @@ public sealed class WalletFileTests : IDisposable
         _user.Variables.Clear();
         await _user.OkAsync("wallet address");
         Assert.Equal(ExitCode.Denied, (await _user.RunAsync("wallet phrase")).Exit);
+        var restore = $"wallet restore --market {_market} --of wallet";
+        Assert.Contains("--name NEW", (await _user.RunAsync(restore, $"{words}")).Error);
+        await _user.OkAsync($"{restore} --name new", $"{words}");
+    }
+
+    [Fact]
+    public async Task A_passphrase_is_set_changed_and_removed_for_every_wallet_of_a_home()
+    {
+        await _user.OkAsync($"wallet new --market {_market}");
+        await _user.OkAsync($"wallet new --market {_market} --name second");
+        var (words, next) = (await _user.OkAsync("wallet phrase"), Path.Combine(_user.Home, "next"));
+        await File.WriteAllTextAsync(next, "another phrase");
+
+        _user.Variables[KeyLock.Variable] = "open sesame";
+        await _user.OkAsync("encryption lock");
+        Assert.Equal(["locked", "locked"], await LocksAsync());
+        await _user.OkAsync($"encryption change-passphrase --new-passphrase-file {next}");
+        Assert.Equal(ExitCode.Denied, (await _user.RunAsync("wallet phrase")).Exit);
+        _user.Variables[KeyLock.Variable] = "another phrase";
+        await _user.OkAsync("encryption unlock --only main");
+
+        _user.Variables.Clear();
+        Assert.Equal(words, await _user.OkAsync("wallet phrase"));
+        Assert.Equal(["unlocked", "locked"], await LocksAsync());
+
+        async Task<IEnumerable<string>> LocksAsync()
+            => (await _user.JsonAsync("encryption status"))["items"]!.AsArray().Select(static one => $"{one!["keys"]}");
+    }
+
+    [Fact]
+    public async Task An_empty_market_file_and_a_payee_without_a_checksum_are_refused()
+    {
+        Assert.Contains("checksum", (await _user.RunAsync($"{Holder} --pay-to {new string('7', 64)}")).Error);
+        await File.WriteAllTextAsync(_market, "\n");
+        Assert.Contains("is empty", (await _user.RunAsync($"wallet new --market {_market}")).Error);
     }
 
     [Fact]
@@ -113,9 +148,9 @@ public sealed class WalletFileTests : IDisposable
         var settings = SettingsLoader.Read(SettingsLoader.LoadTree([Path.Combine(folder, "node.conf")], []));
         var (words, key) = (await _user.OkAsync("holder phrase"), NodeKeys.PeerOf(settings.Node.KeyFile));
         Assert.Equal(ExitCode.Conflict,
-            (await _user.RunAsync($"{init} --restore", await _user.OkAsync("wallet phrase"))).Exit);
+            (await _user.RunAsync($"{init} --restore --of holder", await _user.OkAsync("wallet phrase"))).Exit);
         File.Delete(settings.Node.KeyFile);
-        await _user.OkAsync($"{init} --restore", words);
+        await _user.OkAsync($"{init} --restore --of holder", words);
         Assert.Equal((key, wallet), (NodeKeys.PeerOf(settings.Node.KeyFile), settings.Holder.PayTo));
         Assert.Throws<SettingsException>(() => SettingsLoader.Read(
             SettingsLoader.LoadTree([Path.Combine(folder, "node.conf")], [$"quil.holder.pay-to={wallet[..^1]}"])));

@@ -4,6 +4,7 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Keys;
 
@@ -38,6 +39,17 @@ public sealed class KeyRingTests
         Assert.Equal(key, after[0]);
         Assert.DoesNotContain(after[^1], ObjectKeys.Of(_world.First, default, wrapped));
         Assert.Contains(after[^1], ObjectKeys.Of(_world.Rotate(), default, wrapped));
+    }
+
+    [Fact]
+    public void Each_file_has_a_wrapping_key_of_its_own()
+    {
+        var (key, cluster, other) = (_world.Bytes(32), _world.First.Newest.ToArray(), new Bytes32(_world.Bytes(32)));
+        var wrapped = ObjectKey.Wrap(ObjectKey.WrappingKey(cluster, default), default, key, _world.Bytes(12));
+
+        Assert.Equal(key, ObjectKeys.Of(_world.Rotate(), default, wrapped).First());
+        Assert.False(ObjectKey.TryUnwrap(cluster, default, wrapped, out _));
+        Assert.False(ObjectKey.TryUnwrap(ObjectKey.WrappingKey(cluster, other), default, wrapped, out _));
     }
 
     [Fact]

@@ -196,8 +196,76 @@ public sealed class OrderBookTests
         Restart(Canonical.ToArray(_book));
         Advance(view);
 
-        Assert.Equal((History.EntriesMax, 2_000), (_book.History.Entries.Count, _book.History.Dropped));
+        Assert.Equal((History.EntriesMax, 2_001), (_book.History.Entries.Count, _book.History.Dropped));
+        Assert.Equal(3_000 * 3_001 / 2, _book.History.Entries.Sum(entry => (int)entry.Units));
         Assert.InRange(Canonical.ToArray(_book).Length, 0, 200_000);
+    }
+
+    [Fact]
+    public void Dust_displaces_neither_a_payment_nor_a_large_receipt()
+    {
+        var tip = Tip.First(CoinsOf(100));
+        _book.Add(OrderGoal.Pay(Payee, 30), Now);
+        tip = tip.Next(Advance(tip.View(tip)));
+        Advance(tip.View(tip));
+
+        var dust = Enumerable.Range(1, 1_500).Select(at => Coin.Of(default, (uint)at, 1, Owner, 0));
+        Advance(tip.View(tip) with { Funds = new(Owner, [.. tip.CoinsOf(Owner), .. dust]) });
+
+        Assert.Equal(["Summed 503", "Received 100", "Sent 30"],
+            _book.History.Entries.Where(entry => entry.Units > 1).Select(entry => $"{entry.Kind} {entry.Units}"));
+    }
+
+    [Theory]
+    [InlineData("own", "Change")]
+    [InlineData("other", "Received")]
+    [InlineData("forged", "Found")]
+    public void A_coin_is_a_receipt_only_if_somebody_else_has_signed_its_request(string signer, string kind)
+    {
+        var (key, body) = (ChainHashes.AddressOf(Owner), new PricedRequest(new Pay([default], [new(Owner, 5)])));
+        var request = body.ToRequest(default, 0, 9, signer == "own" ? key : Owner) with { Signature = new byte[64] };
+        Coin[] coins = [Coin.Of(signer == "forged" ? default : request.RequestHash(), 0, 5, Owner, 3)];
+
+        var origins = new CoinOrigins([request]).KindsOf(coins, key);
+        Advance(View(9, 9) with { Funds = new(Owner, coins), Origins = origins });
+
+        Assert.Equal(kind, $"{Assert.Single(_book.History.Entries).Kind}");
+    }
+
+    [Fact]
+    public void A_payment_to_oneself_is_not_listed_and_no_entry_is_older_than_its_frame()
+    {
+        var (tip, time) = (Tip.First(CoinsOf(100)), Now + TimeSpan.FromHours(1));
+        _book.Add(OrderGoal.Pay(Owner, 30), Now);
+        tip = tip.Next(Advance(tip.View(tip) with { Time = time }));
+        Advance(tip.View(tip));
+
+        Assert.Equal(OrderStatus.Final, _book.Orders[0].Status);
+        Assert.Equal([(HistoryKind.Received, time)], _book.History.Entries.Select(one => (one.Kind, one.Seen)));
+    }
+
+    [Fact]
+    public void The_payer_keeps_the_id_of_the_payee_s_coin()
+    {
+        (_book.HasCoinIds, var tip) = (true, Tip.First(CoinsOf(100)));
+        _book.Add(OrderGoal.Pay(Payee, 30), Now);
+        tip = tip.Next(Advance(tip.View(tip)));
+        Advance(tip.View(tip));
+        Restart(Canonical.ToArray(_book));
+
+        var id = Assert.Single(tip.CoinsOf(Payee)).Id;
+        Assert.Equal((id, id), (_book.Orders[0].Coin, _book.History.Entries.Single(one => one.Order == 1).Coin));
+    }
+
+    [Fact]
+    public void A_payment_of_everything_leaves_what_has_arrived_since_the_user_agreed()
+    {
+        var tip = Tip.First(CoinsOf(100, 50));
+        _book.Add(OrderGoal.PayAll(Payee, 100), Now);
+        for (var i = 0; i < 4; i++)
+            tip = tip.Next(Advance(tip.View(tip)));
+
+        Assert.Equal((OrderStatus.Final, 100), (_book.Orders[0].Status, (int)Funds.Sum(tip.CoinsOf(Payee))));
     }
 
     [Fact]

@@ -20,6 +20,9 @@ sealed record Caller(TableWorld World, string Service)
 
     public RequestContext? Context { get; init; }
 
+    /// <summary>False as on a network below level 9.</summary>
+    public bool SaltsKeys { get; init; } = true;
+
     public Call CallOf(string action, object? input = null)
         => new(Service, action, User, "", input as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(input ?? new { }))
         {
@@ -32,7 +35,8 @@ sealed record Caller(TableWorld World, string Service)
             return Node.Ask(CallOf(action, input));
         try
         {
-            var plan = new KeyWork(CallOf(action, input), Signer.Root(""), World.Account, _shelf, _bytes.Next).Plan();
+            var plan = new KeyWork(CallOf(action, input), Signer.Root(""), World.Account, _shelf, _bytes.Next)
+            { SaltsKeys = SaltsKeys }.Plan();
             return plan.Finish([.. plan.Questions.Select(Node.Ask)]);
         }
         catch (Refusal refusal)

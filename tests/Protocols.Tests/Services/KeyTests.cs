@@ -45,6 +45,17 @@ public sealed class KeyTests
     }
 
     [Fact]
+    public void A_ciphertext_without_a_key_of_its_own_still_decrypts()
+    {
+        _kms.Do("CreateKey", new { AliasName = KeyId });
+        var made = (_kms with { SaltsKeys = false }).Do("Encrypt", new { KeyId, Plaintext });
+        var blob = Convert.FromBase64String($"{made["CiphertextBlob"]}");
+
+        Assert.Equal((1, 2), (blob[0], Encrypt()[0]));
+        Assert.Equal(Plaintext, $"{_kms.Do("Decrypt", new { CiphertextBlob = blob })["Plaintext"]}");
+    }
+
+    [Fact]
     public void A_key_is_destroyed_when_its_window_is_over_and_not_when_that_was_cancelled()
     {
         _kms.Do("CreateKey", new { AliasName = KeyId });

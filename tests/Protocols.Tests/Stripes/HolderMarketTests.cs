@@ -26,6 +26,20 @@ public sealed class HolderMarketTests
     }
 
     [Fact]
+    public void The_offer_follows_the_room_on_the_disk_but_not_its_small_changes()
+    {
+        const int Half = TestHolder.SizeBytes / 2;
+        var holder = new TestHolder();
+        (int Free, int Offered)[] steps = [(Half + 1, Half), (Half - 1, Half), (4 * Half, 2 * Half)];
+        foreach (var (free, offered) in steps)
+        {
+            holder.Disks.FreeBytes = free;
+            holder.Run(Term);
+            Assert.Equal(offered, (int)holder.Chain.State.OfferOf(holder.Party.Key)!.SizeBytes);
+        }
+    }
+
+    [Fact]
     public void Replacing_all_pieces_and_restarting_loses_no_proof()
     {
         var holder = new TestHolder();

@@ -63,6 +63,8 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
             return Conflict(fence.Message);
         if ((join.Json ?? catalog.Market?.Json) is not { } json)
             return NotJoined;
+        if (join.Budget == 0 && !join.IsEmpty && StorageChangeRules.CheckLeaving(catalog) is { } reason)
+            return Conflict(reason);
         try
         {
             return await JoinAsync(catalog, new MarketChoice(MarketFile.Parse(json).ToJson(), join.Budget));
@@ -77,15 +79,13 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
 
     async Task<object> JoinAsync(CatalogSummary catalog, MarketChoice choice)
     {
-        if (choice.Budget == 0 && StorageChangeRules.CheckLeaving(catalog) is { } reason)
-            return Conflict(reason);
         var market = choice.Json == catalog.Market?.Json ? Open(choice) : Connect(choice.Parse());
         market.Client.Trust.Adopt(catalog.Market?.Checkpoint, Clock.Now(system));
         if (catalog.Market is { } old && !IsSameChain(old.Parse(), market.File)
             && catalog.Holders.Any(static holder => holder.IsRented))
         {
-            return Conflict("the account still rents holders on another market; add holders of your own, run "
-                + "`quil account join --budget 0`, and wait until the rented ones are gone");
+            return Conflict("the account still rents holders on another market; run `quil account leave`, and wait "
+                + "until they are gone");
         }
         var answer = await market.Client.AccountAsync(scope.Account);
         if (answer is not { IsOk: true, Value: { } position })
@@ -111,7 +111,7 @@ sealed class MarketAccess(ActorSystem system, StorageScope scope, IStewardPorts 
             return AccountFence.OfMarket.Message;
         return view.BudgetUnits > 0 && view.BudgetUnits < view.CostUnits
             ? "the budget is below the cost that `quil account status` shows, so nothing could be repaired; "
-                + "delete objects first, or leave the market with --budget 0"
+                + "delete objects first, or run `quil account leave`"
             : null;
     }
 

@@ -1,6 +1,7 @@
 using Akka.Event;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -111,7 +112,12 @@ sealed class Purchaser(
         await ports.ReplicateAsync();
         foreach (var holder in changed)
             await ports.WriteAsync(StorageAtoms.SetHolder(holder));
-        await ports.WriteAsync(removed.ConvertAll(StorageAtoms.RemoveHolder));
+        var catalog = portfolio.Demand.Catalog;
+        var isLast = StorageChangeRules.GivesUpHolders(catalog)
+            && removed.Count == catalog.Holders.Count(static holder => holder.IsRented);
+        OpBody[] givenUp = !isLast ? []
+            : [StorageAtoms.ClearCode(), .. catalog.Pins.Select(static pin => StorageAtoms.Remove(pin.Id))];
+        await ports.WriteAsync([.. removed.Select(StorageAtoms.RemoveHolder), .. givenUp]);
         foreach (var (holder, reason) in dismissals)
             log.Info("draining the rented holder {0}: {1}", holder.Name, reason);
     }

@@ -18,7 +18,11 @@ sealed record GetPayTo;
 /// <param name="To">The wallet's address.</param>
 /// <param name="Holder">/user/holder.</param>
 sealed record PayToPorts(
-    Bytes32 To, Genesis Genesis, IActorRef Holder, MarketPayer Payer, Func<Task<MarketWallet?>> FindWallet);
+    Bytes32 To, Genesis Genesis, IActorRef Holder, MarketPayer Payer, Func<Task<MarketWallet?>> FindWallet)
+{
+    /// <summary>False if the setting has the address in hex.</summary>
+    public bool HasChecksum { get; init; } = true;
+}
 
 /// <summary>/user/pay-to: places the orders of a <see cref="PayToPlan"/>. It has no state of its own, since the
 /// holder's order book tells when it last paid, and sees each order through.</summary>
@@ -78,6 +82,9 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
         // Other open orders may need the same money.
         if (book.Value.Open.Any() || !PayToPlan.IsDue(last, now, _profile))
             return new(report);
+        var payee = await wallet.Client.PayeeAsync(_ports.To);
+        if ((payee.Failure ?? ObjectionTo(payee.Value!)) is { } objection)
+            return Checked.Failed(objection);
         var isEmpty = false;
         var placed = await _ports.Payer.PlaceAsync(wallet, (money, _) =>
         {
@@ -88,6 +95,10 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
         return placed.IsOk ? new(PayToPlan.Describe(placed.Value))
             : isEmpty ? new(report) { IsIdle = true } : Checked.Failed(placed.Failure);
     }
+
+    string? ObjectionTo(Payee payee) => payee.Refusal(_ports.HasChecksum, _ports.Genesis.Chain)
+        ?? (payee.NeedsAgreement(_ports.HasChecksum)
+            ? "the market has no record of these hex digits; set it to the output of `quil wallet address`" : null);
 
     sealed record CheckDue;
 

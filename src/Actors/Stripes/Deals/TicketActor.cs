@@ -5,6 +5,7 @@ using QuilActors.Actors.Market;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -110,7 +111,7 @@ sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
             && (_read!.NeededUnits > 0 || long.Log2(view.Paid) > long.Log2(_told.Paid) || _told.Paid == 0))
         {
             _log.Info("tickets since the start: {0} tries, {1} won, {2} paid{3}", view.Tries, view.Won, view.Paid,
-                _read.NeededUnits == 0 ? "" : $"; the bond lacks {HolderViews.RoundedUp(_read.NeededUnits)} QUIL");
+                _read.NeededUnits == 0 ? "" : $"; the bond lacks {Amounts.Quil(_read.NeededUnits)}");
         }
         if (view.Problem is { } problem && _told?.Problem is null)
             _log.Warning("{0}", problem);

@@ -57,6 +57,9 @@ sealed class Steward
             _collector.ConfirmUnknown();
         _striper.IsUrgent = orders.HasFlag(StewardOrders.Flush);
         await LookAsync(orders.HasFlag(StewardOrders.Audit));
+        // Without a code, nobody checks the phrase again.
+        if (_survey.Catalog.Code is null && _roster.Phrase?.Problem is not null)
+            _roster.Phrase = PhraseStanding.Unchecked;
         foreach (var holder in orders.HasFlag(StewardOrders.VerifyAll) ? _roster.All : [])
             holder.Pieces.VerifyAll();
         var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
@@ -76,7 +79,11 @@ sealed class Steward
         if (IsFenced)
             return interval;
         if (_survey.Catalog.Code is not { } code)
-            return await _collector.DropPrunedAsync() ? TimeSpan.Zero : interval;
+        {
+            // An account that has left its market still has the records of unused stripes.
+            return await _collector.RetireAsync() || await _collector.DeleteAsync()
+                || await _collector.DropPrunedAsync() ? TimeSpan.Zero : interval;
+        }
         _budget.Refill(_ports.Steady);
         Func<Task<bool>>[] steps =
         [

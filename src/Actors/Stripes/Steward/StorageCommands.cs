@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
 
@@ -75,9 +76,17 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
     }
 
     async Task<object> SetCodeAsync(CatalogSummary catalog, string text) => ErasureCode.TryParse(text, out var code)
+        && (code != ErasureCode.Single || await HoldsAloneAsync(catalog))
         ? await ChangeAsync(
-            catalog.Rents ? null : StorageChangeRules.CheckCode(catalog.Holders, code), StorageAtoms.SetCode(code))
+            code == ErasureCode.Single && ports.Level.Now < ChainLevel.Defaults ? "run `quil upgrade finish` first"
+                : catalog.Rents ? null : StorageChangeRules.CheckCode(catalog.Holders, code),
+            StorageAtoms.SetCode(code))
         : new StorageRefused(StorageRefusal.Invalid, $"'{text}' is not valid: {ErasureCode.Rule}");
+
+    /// <summary>A stripe without a spare piece is then as safe as a block on that member.</summary>
+    async Task<bool> HoldsAloneAsync(CatalogSummary catalog)
+        => catalog.Holders.Where(static one => !one.IsRented).ToList() is [var only]
+            && (await directory.MembersAsync()).CurrentKeys.SequenceEqual([only.Key]);
 
     async Task<object> AddAsync(CatalogSummary catalog, AddHolder add)
     {

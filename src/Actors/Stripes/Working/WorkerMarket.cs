@@ -35,7 +35,8 @@ sealed class WorkerMarket(ActorSystem system, IActorRef storage, StorageScope sc
         // Its prices may have risen since it was drawn.
         var offers = Require(await market.Client.OffersAsync()).Offers;
         if (offers.FirstOrDefault(one => one.Holder == worker.PublicKey) is not { IsLeaving: false } offer
-            || offer.ComparedPrice > OfferDraw.PriceMax(offers))
+            || offer.ComparedPrice > Math.Max(OfferDraw.PriceMax(offers),
+                OfferDraw.PriceOfEnough(offers.Where(static one => one.Compute.Cores > 0), MarketSpec.CopiesMax)))
             return Failed("it has withdrawn its offer");
         var leastRent = position.Deals.Where(static deal => deal.End == DealEnd.None).Select(static deal => deal.Price)
             .Append(offer.Price)

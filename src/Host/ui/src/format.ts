@@ -4,8 +4,8 @@ const unitsPerQuil = 8_000_000_000n;
 export function quil(units: string | bigint): string {
   const value = BigInt(units);
   const whole = value / unitsPerQuil;
-  const part = (value % unitsPerQuil) * 10_000n / unitsPerQuil;
-  return `${whole}.${part.toString().padStart(4, "0")}`;
+  const part = (value % unitsPerQuil) * 10n ** 12n / unitsPerQuil;
+  return `${whole}.${part.toString().padStart(12, "0").replace(/0{1,8}$/, "")}`;
 }
 
 /** Q32.32 with two decimals. */

@@ -4,7 +4,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>Wraps the random key of an object under the cluster key: nonce 12 || ciphertext 32 || tag 16, AES-256-GCM,
-/// associated data "qa/os/key/v1" || file address, so a wrapped key does not open in another file.</summary>
+/// associated data "qa/os/key/v1" || file address, so a wrapped key does not open in another file. From level 9 on,
+/// each file has a wrapping key of its own, so the cluster key has no limit of uses.</summary>
 public static class ObjectKey
 {
     /// <summary>The system metadata name of an SSE-KMS envelope, from which the key service recovers the data
@@ -20,6 +21,11 @@ public static class ObjectKey
 
     /// <summary>Bytes of a wrapped key.</summary>
     public const int WrappedBytes = NonceBytes + KeyBytes + TagBytes;
+
+    /// <summary>The key to give to <see cref="Wrap"/> and <see cref="TryUnwrap"/> in place of the cluster key.
+    /// </summary>
+    internal static byte[] WrappingKey(ReadOnlySpan<byte> clusterKey, Bytes32 file)
+        => HMACSHA256.HashData(clusterKey, [.. "qa/os/wrapping-key/v1"u8, .. file.ToArray()]);
 
     /// <param name="clusterKey">32 bytes.</param>
     /// <param name="file">Address of the File vertex.</param>

@@ -14,7 +14,9 @@ static class ObjectKeys
     {
         for (var epoch = ring.All.Count - 1; epoch >= 0; epoch--)
         {
-            if (ObjectKey.TryUnwrap(ring.All[epoch].Span, file, wrapped, out var key))
+            var clusterKey = ring.All[epoch].Span;
+            if (ObjectKey.TryUnwrap(ObjectKey.WrappingKey(clusterKey, file), file, wrapped, out var key)
+                || ObjectKey.TryUnwrap(clusterKey, file, wrapped, out key))
                 return ring.All.Skip(epoch + 1).Select(later => PartKey(later.Span, key)).Prepend(key);
         }
         return [];

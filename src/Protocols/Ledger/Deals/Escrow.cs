@@ -91,6 +91,9 @@ sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
             Tickets.Write(writer);
     }
 
+    /// <summary>Whether it has something that only its owner's signature can cause.</summary>
+    public bool HasOwnerSigned() => DealCount > 0 || Bond + Withdrawn + RentPaid + RentEarned + Tickets.Units > 0;
+
     public static Escrow Read(ref CanonicalReader reader) => new(reader.B32())
     {
         Funded = reader.U128(),

@@ -43,6 +43,9 @@ sealed record BranchView(
     /// <summary>Coins of any owner that are unspent in the final frame, by id. Others may be unspent too.</summary>
     public IReadOnlyDictionary<Bytes32, Coin> Proved { get; init; } = new Dictionary<Bytes32, Coin>();
 
+    /// <summary>What coins that the history lacks are to their owner, by id, as far as that is proved.</summary>
+    public IReadOnlyDictionary<Bytes32, HistoryKind> Origins { get; init; } = new Dictionary<Bytes32, HistoryKind>();
+
     /// <summary>The funds are those of the final frame.</summary>
     public bool IsFinal { get; init; }
 
@@ -50,6 +53,12 @@ sealed record BranchView(
 
     /// <summary>Peers have newer frames.</summary>
     public bool IsBehind { get; init; }
+
+    /// <summary>That of the final frame, if it is known.</summary>
+    public Instant Time { get; init; }
+
+    /// <summary>A wallet's clock may be behind.</summary>
+    public Instant DateAt(Instant now) => now < Time ? Time : now;
 }
 
 /// <summary>How a light client knows which frames have been executed. No header says so, but a frame is executed once

@@ -13,8 +13,8 @@ sealed class OrderBook : ICanonical<OrderBook>
     public const string HasOtherKey = "the market has a key for this account that these members lack; send it no "
         + "money, and use the members that rotated the key, or `quil account restore` with the owner's words";
 
-    /// <summary>Begins the second format, where the first has the number of orders.</summary>
-    const uint SecondFormat = uint.MaxValue;
+    /// <summary>These begin the later formats, where the first has the number of orders.</summary>
+    const uint SecondFormat = uint.MaxValue, ThirdFormat = SecondFormat - 1;
 
     readonly List<TrackedOrder> _orders = [];
     readonly List<OrderStep> _steps = [];
@@ -42,6 +42,9 @@ sealed class OrderBook : ICanonical<OrderBook>
     /// <summary>Whether it is written in the second format. The first, which version 0.6.0 reads, has neither goals nor
     /// requests nor the history.</summary>
     public bool IsExtended { get; set; }
+
+    /// <summary>Whether it is written in the third format: the second, and then the coins of payments.</summary>
+    public bool HasCoinIds { get; set; }
 
     /// <summary>The final frame of the newest view.</summary>
     public ulong Final { get; private set; }
@@ -126,7 +129,7 @@ sealed class OrderBook : ICanonical<OrderBook>
             _steps.AddRange(steps);
             signed.AddRange(steps.Select(static step => step.Signed!));
         }
-        Record(open, now);
+        Record(open, view, now);
         return signed;
     }
 
@@ -147,12 +150,13 @@ sealed class OrderBook : ICanonical<OrderBook>
     public static OrderBook Read(ref CanonicalReader reader)
     {
         var ahead = reader;
-        if (ahead.U32() != SecondFormat)
+        if (ahead.U32() is not (>= ThirdFormat and var format))
             return ReadFirst(ref reader);
         reader = ahead;
         var book = new OrderBook
         {
             IsExtended = true,
+            HasCoinIds = format == ThirdFormat,
             _filter = reader.B32(),
             _owner = reader.B32(),
             _nonce = reader.U64(),
@@ -164,6 +168,11 @@ sealed class OrderBook : ICanonical<OrderBook>
         book._steps.AddRange(reader.List(int.MaxValue, Bytes32.Length, OrderStep.Read));
         var steps = book._steps.DistinctBy(static step => step.Hash).ToDictionary(static step => step.Hash);
         book._orders.AddRange(reader.List(int.MaxValue, sizeof(long), (ref r) => TrackedOrder.Read(ref r, steps)));
+        if (!book.HasCoinIds)
+            return book;
+        book.History.ReadCoinIds(ref reader);
+        foreach (var order in book._orders)
+            order.Coin = reader.Flag() ? reader.B32() : null;
         return book;
     }
 
@@ -176,17 +185,17 @@ sealed class OrderBook : ICanonical<OrderBook>
                 order.WriteFirst(writer);
             return;
         }
-        WriteSecond(writer);
+        WriteExtended(writer, HasCoinIds);
     }
 
     /// <summary>A copy with everything, whichever format is stored.</summary>
     public OrderBook Copy()
     {
         var bytes = new ArrayBufferWriter<byte>();
-        WriteSecond(new CanonicalWriter(bytes));
+        WriteExtended(new CanonicalWriter(bytes), hasCoinIds: true);
         var isRead = Canonical.TryRead<OrderBook>(bytes.WrittenSpan, out var copy);
         Invariant.Require(isRead, "a book can be read as it was written");
-        copy!.IsExtended = IsExtended;
+        (copy!.IsExtended, copy.HasCoinIds) = (IsExtended, HasCoinIds);
         return copy;
     }
 
@@ -198,9 +207,9 @@ sealed class OrderBook : ICanonical<OrderBook>
         return book;
     }
 
-    void WriteSecond(CanonicalWriter writer)
+    void WriteExtended(CanonicalWriter writer, bool hasCoinIds)
     {
-        writer.U32(SecondFormat);
+        writer.U32(hasCoinIds ? ThirdFormat : SecondFormat);
         writer.B32(_filter);
         writer.B32(_owner);
         foreach (var number in (ulong[])[_nonce, _recoveredAt, Final, Mark.ExecutedUpTo, Mark.Frame, Mark.Pulse])
@@ -212,6 +221,13 @@ sealed class OrderBook : ICanonical<OrderBook>
         writer.Count(_orders.Count);
         foreach (var order in _orders)
             order.Write(writer);
+        var ids = History.Entries.Select(static entry => entry.Coin).Concat(_orders.Select(static order => order.Coin));
+        foreach (var id in hasCoinIds ? ids : [])
+        {
+            writer.Flag(id is not null);
+            if (id is { } coin)
+                writer.B32(coin);
+        }
     }
 
     void Follow(BranchView view, Instant now)
@@ -219,11 +235,11 @@ sealed class OrderBook : ICanonical<OrderBook>
         var (steps, open) = (Unsettled, Open.ToList());
         foreach (var step in steps)
             step.Follow(view);
-        var isExplained = History.Observe(view, steps, now);
+        var isExplained = History.Observe(view, steps, view.DateAt(now));
         if (view.IsFinal)
             Final = view.Final;
         open.ForEach(static order => order.Follow());
-        Record(open, now);
+        Record(open, view, now);
         var recovered = Open.Where(static order => order.Record == OrderRecord.Recovered).ToList();
         if (recovered.Count == 0 || view.IsBehind)
             return;
@@ -234,10 +250,10 @@ sealed class OrderBook : ICanonical<OrderBook>
     }
 
     /// <summary>Enters those of the orders that have ended into the history, and forgets their settled steps.</summary>
-    void Record(List<TrackedOrder> orders, Instant now)
+    void Record(List<TrackedOrder> orders, BranchView view, Instant now)
     {
         foreach (var order in orders.Where(static order => !order.IsOpen))
-            History.OnEnded(order, now);
+            History.OnEnded(order, view.Funds.Owner, view.DateAt(now));
         var needed = Open.SelectMany(static order => order.Steps).ToHashSet();
         _steps.RemoveAll(step => step.IsSettled && !needed.Contains(step));
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
@@ -28,7 +27,8 @@ sealed record OrderGoal(GoalKind Kind, Bytes32 To = default, UInt128 Units = def
 
     public static OrderGoal Pay(Bytes32 to, UInt128 units) => new(GoalKind.Pay, to, units);
 
-    public static OrderGoal PayAll(Bytes32 to) => new(GoalKind.PayAll, to);
+    /// <param name="most">The amount that the user has agreed to; zero for no limit.</param>
+    public static OrderGoal PayAll(Bytes32 to, UInt128 most = default) => new(GoalKind.PayAll, to, most);
 
     public static OrderGoal Submit(PricedRequest request) => new(GoalKind.Request, Request: request);
 
@@ -37,7 +37,7 @@ sealed record OrderGoal(GoalKind Kind, Bytes32 To = default, UInt128 Units = def
 
     public string Describe(ChainId chain) => Kind switch
     {
-        GoalKind.Pay => $"transfer {QuilOf(Units)} QUIL to {CoinAddress.Format(To, chain)}",
+        GoalKind.Pay => $"transfer {Amounts.Quil(Units)} to {CoinAddress.Format(To, chain)}",
         GoalKind.PayAll => $"transfer everything to {CoinAddress.Format(To, chain)}",
         GoalKind.Request when Request!.Body is ICoinRequest => $"{Request.Body.Kind}".ToLowerInvariant(),
         _ => "claim",
@@ -71,12 +71,5 @@ sealed record OrderGoal(GoalKind Kind, Bytes32 To = default, UInt128 Units = def
         writer.Raw(Request.Body.ToArray());
         writer.B32(Request.FeeCoin);
         writer.U128(Request.Fee);
-    }
-
-    static string QuilOf(UInt128 units)
-    {
-        var (whole, rest) = UInt128.DivRem(units, Emission.UnitsPerQuil);
-        var fraction = (decimal)rest / Emission.UnitsPerQuil;
-        return $"{whole}{fraction.ToString(".############", CultureInfo.InvariantCulture)}";
     }
 }

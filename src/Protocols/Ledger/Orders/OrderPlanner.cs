@@ -69,9 +69,14 @@ sealed class OrderPlanner(BranchView view, IReadOnlyList<OrderStep> steps)
         // An escrow may earn all the time, so it is emptied only once.
         if (order.Steps.Any(static step => step is { Kind: RequestKind.WithdrawEscrow, IsApplied: true }))
             free = free with { Claimable = 0 };
-        if (!InFlight.Any() && free.NextOfAll(order.Goal!.To) is [_, ..] requests)
+        var (to, most) = (order.Goal!.To, order.Goal.Units);
+        // Money that has arrived since the user agreed to the amount stays.
+        IReadOnlyList<PricedRequest> requests = InFlight.Any() ? []
+            : most == 0 || !(order.Goal.Quote(free)?.Units > most) ? free.NextOfAll(to)
+            : free.Next(to, most) is { } next ? [next] : [];
+        if (requests.Count > 0)
             return requests;
-        Lacks(order, free.Shortage(order.Goal!));
+        Lacks(order, free.Shortage(order.Goal));
         return [];
     }
 

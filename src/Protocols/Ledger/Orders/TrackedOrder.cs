@@ -54,8 +54,11 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
     /// <summary>The newest frame that included one of its requests; 0 for none.</summary>
     public ulong Frame { get; private set; }
 
-    /// <summary>What the payee gets. For a payment of everything it is zero until that is signed.</summary>
+    /// <summary>What the payee gets. For a payment of everything it is the limit until that is signed.</summary>
     public UInt128 Units { get; private set; } = goal?.Units ?? 0;
+
+    /// <summary>The id of the payee's coin, once a frame has the payment.</summary>
+    public Bytes32? Coin { get; set; }
 
     /// <summary>Its share of the fees of its requests.</summary>
     public UInt128 Burned { get; private set; }
@@ -89,6 +92,8 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
         Frame = done?.Outcome!.Frame ?? steps.Max(static step => step.Outcome?.Frame) ?? 0;
         Burned = _steps.Where(static one => one.Step.Outcome is { IsFeeBurned: true }).Aggregate(UInt128.Zero,
             static (sum, one) => sum + ((one.Step.Fee + (uint)one.Index) / (uint)one.Sharers));
+        Coin = done is not null && goal is { IsPayment: true }
+            ? done.Effect.Outputs.ElementAtOrDefault(_steps.Find(one => one.Step == done).Index)?.Id : null;
         if (done is not null)
             Become(done.IsSettled ? OrderStatus.Final : OrderStatus.Included, "");
         else if (Status == OrderStatus.Included)

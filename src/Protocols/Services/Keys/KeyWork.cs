@@ -34,6 +34,9 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     readonly Input _input = Input.Parse(call.Input);
 
+    /// <summary>Whether the network's level allows ciphertexts with keys of their own.</summary>
+    internal bool SaltsKeys { get; init; }
+
     /// <summary>The calls to make to the service table, and a function that builds the response from their
     /// results.</summary>
     /// <exception cref="Refusal">From either step.</exception>
@@ -160,8 +163,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     string Seal(KeyMaterial key, byte[] plain, string side = "")
     {
         var (algorithm, context) = (Algorithm(key, KeySpec.Encrypts, CipherOf(side)), ContextOf(key, side));
-        return Text(key.Spec.IsPair
-            ? Use(key, pair => pair.Encrypt(algorithm, plain)) : KeyBlob.Seal(key, plain, context, entropy));
+        return Text(key.Spec.IsPair ? Use(key, pair => pair.Encrypt(algorithm, plain))
+            : KeyBlob.Seal(key, plain, context, entropy, SaltsKeys));
     }
 
     (KeyMaterial Key, byte[] Plain) Open(Answer lent, string side)

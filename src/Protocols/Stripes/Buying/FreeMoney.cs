@@ -23,8 +23,7 @@ readonly record struct FreeMoney(MarketPosition Position, MarketTerms Terms, UIn
     {
         if (ForJobs >= jobBudget)
             return null;
-        var free = decimal.Round((decimal)ForJobs / Emission.UnitsPerQuil, 6, MidpointRounding.ToZero);
-        return FormattableString.Invariant($"the account has {free} QUIL free beyond a term's budget for storage, ")
+        return $"the account has {Amounts.Quil(ForJobs)} free beyond a term's budget for storage, "
             + "which is less than --budget, so the job may stop early; "
             + $"send QUIL to {CoinAddress.Format(Position.Escrow.Owner, Position.Head.Chain)} on the market";
     }

@@ -22,6 +22,13 @@ static class OfferDraw
         return ulong.CreateSaturating((UInt128)median * 2);
     }
 
+    /// <summary>The lowest price that admits so many of the offers, or all. Without it, one large seller who asks
+    /// nothing would shut out the others that a stripe or a job needs.</summary>
+    public static ulong PriceOfEnough(
+        IEnumerable<StorageOffer> offers, int count, Func<StorageOffer, ulong>? priceOf = null)
+        => offers.Where(static offer => !offer.IsLeaving).Select(priceOf ?? (static offer => offer.ComparedPrice))
+            .Order().Take(count).LastOrDefault();
+
     /// <summary>Draws distinct offers, or all that are left, in random order.</summary>
     /// <param name="offers">All acceptable offers, including those of the present holders.</param>
     /// <param name="present">The keys of holders that the account keeps.</param>

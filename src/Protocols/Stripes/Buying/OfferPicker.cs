@@ -30,20 +30,25 @@ sealed class OfferPicker(Bytes32 account, OfferAddresses addresses, Entropy rand
     /// <summary>Deals to open: the renewals of expired ones, and then drawn offers.</summary>
     public IEnumerable<(HolderRecord Holder, DealSlot Slot)> Pick(Portfolio portfolio, IReadOnlyList<StorageOffer> all)
     {
-        var (priceMax, vacancies) = (OfferDraw.PriceMax(all), portfolio.Vacancies);
+        var subnets = SubnetsOf(portfolio.Rentals);
+        HashSet<Bytes32> excluded = [account, .. _silent.Keys, .. portfolio.Rentals.Select(static one => one.Key),
+            .. portfolio.Demand.Holders.Select(static one => one.Record.Key)];
+        var others = all.Where(offer => offer.SizeBytes >= portfolio.Terms.DealBytesMin
+            && !excluded.Contains(offer.Holder) && addresses.RecordOf(offer, subnets).Addresses.Count > 0).ToHashSet();
+        var renewable = portfolio.Rentals.Where(static one => one.IsRenewable).Select(static one => one.Offer);
+        var priceMax = Math.Max(OfferDraw.PriceMax(all), OfferDraw.PriceOfEnough(
+            others.Concat(renewable.OfType<StorageOffer>()), portfolio.Needed - portfolio.Usable));
+        var vacancies = portfolio.Vacancies;
         foreach (var rental in portfolio.Rentals.Where(one => one.IsRenewable && one.Offer?.ComparedPrice <= priceMax))
         {
             vacancies--;
             if (rental.Deal is null)
                 yield return (rental.Use!.Record, DealSlot.Of(rental.Offer!, rental.StoredBytes));
         }
-        var subnets = SubnetsOf(portfolio.Rentals);
         var kept = portfolio.Rentals.Where(static one => one.IsKept).Select(static one => one.Key).ToHashSet();
-        HashSet<Bytes32> excluded = [account, .. _silent.Keys, .. portfolio.Rentals.Select(static one => one.Key),
-            .. portfolio.Demand.Holders.Select(static one => one.Record.Key)];
-        var offers = all.Where(offer => kept.Contains(offer.Holder) || (offer.ComparedPrice <= priceMax
-            && offer.SizeBytes >= portfolio.Terms.DealBytesMin && !excluded.Contains(offer.Holder)
-            && addresses.RecordOf(offer, subnets).Addresses.Count > 0)).ToList();
+        var offers = all.Where(
+            offer => kept.Contains(offer.Holder) || (offer.ComparedPrice <= priceMax && others.Contains(offer)))
+            .ToList();
         var fresh = offers.FindAll(offer => !_dismissed.ContainsKey(offer.Holder));
         if (portfolio.Usable + fresh.Count(offer => !kept.Contains(offer.Holder)) >= portfolio.Needed)
             offers = fresh;

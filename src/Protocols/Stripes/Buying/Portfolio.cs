@@ -51,7 +51,7 @@ sealed record Portfolio(MarketTerms Terms, StorageDemand Demand, MarketPosition 
     public VoucherPlan Vouchers { get; init; } = VoucherPlan.None;
 
     /// <summary>The holders with room without which nothing can be striped.</summary>
-    public int Needed => Budget == 0 ? 0 : Demand.Catalog.Code?.N ?? 0;
+    public int Needed => Budget > 0 && Demand.Catalog.Code is { Parity: > 0 } code ? code.N : 0;
 
     /// <summary>A third more than needed, so that repairs can start at once and need no market.</summary>
     public int Wanted => Needed + ((Needed + 2) / 3);
@@ -61,7 +61,7 @@ sealed record Portfolio(MarketTerms Terms, StorageDemand Demand, MarketPosition 
         + Demand.Holders.Where(static one => one is { Record.IsRented: false, IsLeaving: false }
                 && one.Condition is not (HolderCondition.Lost or HolderCondition.Full))
             .CountBy(static one => one.Record.Zone?.ToUpperInvariant() ?? one.Record.Key.ToString())
-            .Sum(zone => Math.Min(zone.Value, Demand.Catalog.Code?.Parity ?? 0));
+            .Sum(zone => Math.Min(zone.Value, Demand.Catalog.Code?.ZonePiecesMax ?? 0));
 
     /// <summary>How many offers to draw.</summary>
     public int Vacancies => Math.Min(Wanted - Usable,

@@ -72,6 +72,9 @@ static class StorageAtoms
     public static IReadOnlyList<OpBody> SetCode(ErasureCode code)
         => [AddRoot, new SetValue(Root, 0, Code, Value.OfText(code.ToString()))];
 
+    /// <summary>Members then keep all new blocks.</summary>
+    public static OpBody ClearCode() => new SetValue(Root, 0, Code, null);
+
     /// <summary>Needs chain level 4. It is a vertex of its own, which recovery points copy like any other.</summary>
     public static IReadOnlyList<OpBody> SetMarket(MarketChoice market)
         => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];

@@ -15,7 +15,13 @@ readonly record struct ErasureCode(int K, int N)
 
     public const string Rule = "a code is K/N with 1 <= K < N <= 64, such as 4/6: any K of N pieces restore the data";
 
-    public bool IsValid => K >= 1 && K < N && N <= PiecesMax;
+    /// <summary>For a network of one member that holds its own pieces. It needs level 9.</summary>
+    public static ErasureCode Single => new(1, 1);
+
+    public bool IsValid => (K >= 1 && K < N && N <= PiecesMax) || this == Single;
+
+    /// <summary>The most pieces of a stripe in one zone.</summary>
+    public int ZonePiecesMax => Math.Max(1, Parity);
 
     /// <summary>How many pieces may be lost.</summary>
     public int Parity => N - K;

@@ -12,6 +12,8 @@ static class ReedSolomon
     public static void Encode(ReadOnlySpan<ReadOnlyMemory<byte>> data, ReadOnlySpan<Memory<byte>> parity)
     {
         var k = data.Length;
+        if (parity.IsEmpty)
+            return;
         new GfMatrix([.. Enumerable.Range(k, parity.Length).Select(index => Row(k, index))]).Apply(data, parity);
     }
 

@@ -10,6 +10,17 @@ sealed record FoundMoney(WalletKey Key, MarketPosition Position)
     public bool HasMoney => Position.Coins.Count > 0 || Position.Escrow.Balance + Position.Escrow.Bond > 0;
 }
 
+/// <summary>Whose some words are, as far as a market shows it.</summary>
+enum WordsOwner
+{
+    Nobody,
+
+    /// <summary>Or a holder that has been paid, but has never made an offer.</summary>
+    Wallet,
+    Holder,
+    Account,
+}
+
 /// <summary>What some words own on a market. Words do not tell whether they are a wallet's, a holder's or an
 /// account's, so each reading is looked up.</summary>
 /// <param name="Own">Read as the words of a wallet or holder.</param>
@@ -20,6 +31,11 @@ sealed record MoneyDiscovery(FoundMoney Own, FoundMoney Account, bool AreReplace
     public static RecoveryException Replaced => new(RecoveryFault.Conflict,
         "these words were an account's, but the market has newer ones for it",
         "use the owner's words from the last `quil account rotate`");
+
+    public WordsOwner Owner
+        => Own.Position.Offer is not null || Own.Position.Escrow.HasOwnerSigned() ? WordsOwner.Holder
+            : Own.HasMoney ? WordsOwner.Wallet
+            : Account.HasMoney || AreReplaced ? WordsOwner.Account : WordsOwner.Nobody;
 
     /// <param name="read">Gives the verified position of an account's key.</param>
     public static async Task<MoneyDiscovery> RunAsync(

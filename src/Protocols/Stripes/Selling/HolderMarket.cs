@@ -59,7 +59,7 @@ sealed class HolderMarket(
     /// <summary>Makes, changes or withdraws the offer. Call it after <see cref="Observe"/>.</summary>
     public void Offer(ulong price, IReadOnlyList<string> addresses, ulong readPrice = 0, ComputeOffer compute = default)
     {
-        var size = accounts.IsLeaving ? 0 : (ulong)(accounts.Options.SizeBytes ?? 0);
+        var size = accounts.IsLeaving ? 0 : SizeToOffer();
         var wanted = new StorageOffer(accounts.Options.Key, addresses, size, price, 0);
         Plan = OfferPlan.Of(Position!, wanted with { ReadPrice = readPrice, Compute = compute }, Profile, EarnsBond);
         if (Plan.Request is { } request && TryBegin(request.Kind, request.Subject, ResendFrames))
@@ -77,6 +77,19 @@ sealed class HolderMarket(
     /// <summary>No node has pooled the request, so it is tried again at the next final frame.</summary>
     public void OnRefused(IMarketRequest request, MarketHead head)
         => _resendAt[(request.Kind, request.Subject)] = head.Frame + 1;
+
+    /// <summary>The setting, as far as the disk has room. Each change costs a fee, so the offer follows the room in
+    /// steps of an eighth.</summary>
+    ulong SizeToOffer()
+    {
+        var (setting, offered) = ((ulong)(accounts.Options.SizeBytes ?? 0), Position!.Offer?.SizeBytes ?? 0);
+        var room = Math.Max((ulong)accounts.Space().SizeBytes, Terms.DealBytesMin);
+        // It is rounded down, so that the bond does not change while the user sends it.
+        var step = 1UL << Math.Max(0, (int)ulong.Log2(room) - 3);
+        var size = room >= setting ? setting : Math.Max(room - (room % step), Terms.DealBytesMin);
+        return size < setting && offered <= setting && Math.Max(size, offered) - Math.Min(size, offered) <= size / 8
+            ? offered : size;
+    }
 
     HolderStep Reconcile(Bytes32 account, ChainDeal? record)
     {

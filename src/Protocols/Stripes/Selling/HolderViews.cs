@@ -1,4 +1,3 @@
-using System.Globalization;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
@@ -69,9 +68,9 @@ static class HolderViews
         OfferStates.Closed => "the market is not open; its members must run `quil market open`",
         OfferStates.Unreachable => "accounts can dial none of its addresses; set quil.p2p.announce to a public IP "
             + "address, or set quil.p2p.relays",
-        OfferStates.Unfunded => $"send {RoundedUp(view.NeededUnits)} QUIL to {view.ShownAddress} for the bond; the "
+        OfferStates.Unfunded => $"send {Amounts.Quil(view.NeededUnits)} to {view.ShownAddress} for the bond; the "
             + "offer is made when they arrive",
-        OfferStates.Earning => $"its tickets are earning the bond, which lacks {RoundedUp(view.NeededUnits)} QUIL; "
+        OfferStates.Earning => $"its tickets are earning the bond, which lacks {Amounts.Quil(view.NeededUnits)}; "
             + "it makes an offer as soon as they cover the smallest one",
         OfferStates.Offered when view.NeededUnits > 0
             => "its offer is on the market, and grows as its tickets earn the rest of the bond",
@@ -89,10 +88,6 @@ static class HolderViews
         DealNotice.Leaving => "this holder is leaving",
         _ => null,
     };
-
-    public static string RoundedUp(UInt128 units)
-        => Math.Round((decimal)units / Emission.UnitsPerQuil, 4, MidpointRounding.ToPositiveInfinity)
-            .ToString("0.####", CultureInfo.InvariantCulture);
 
     static HolderDealView Of(HeldDeal deal, MarketTerms terms)
     {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
@@ -59,8 +58,8 @@ static class NoDeals
             return new(Small, $"it offers less than the smallest deal, {least >> 20} MiB; raise quil.holder.size");
         if (own.ComparedPrice > priceMax)
         {
-            return new(Price, $"its price and read price add up to {Quil(own.ComparedPrice)} QUIL, but accounts pay "
-                + $"at most twice the market's median, which is {Quil(priceMax)} QUIL; lower quil.holder.price");
+            return new(Price, $"its price and read price add up to {Amounts.Quil(own.ComparedPrice)}, but accounts "
+                + $"that find enough other offers pay at most {Amounts.Quil(priceMax)}; lower quil.holder.price");
         }
         if (survey.IsSilent)
         {
@@ -81,7 +80,4 @@ static class NoDeals
             + FormattableString.Invariant($"replace a holder, and it has {share:0.##} % of the bonds of ")
             + $"{rivals.Count} offers; they also pass over an offer whose port a firewall blocks");
     }
-
-    static string Quil(ulong units)
-        => ((decimal)units / Emission.UnitsPerQuil).ToString("0.##########", CultureInfo.InvariantCulture);
 }

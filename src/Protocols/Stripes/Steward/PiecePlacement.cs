@@ -103,7 +103,7 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
         {
             var share = high - ((high - low) / 2);
             var placed = zones.Select(zone => zone.Sum(size => Math.Min(size, share)))
-                .Sum(bytes => Math.Min(bytes, code.Parity * share));
+                .Sum(bytes => Math.Min(bytes, code.ZonePiecesMax * share));
             (low, high) = placed >= code.N * share ? (share, high) : (low, share - 1);
         }
         return low * code.K;
@@ -131,7 +131,7 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
     /// <summary>One holder of each zone that may get no further piece.</summary>
     IEnumerable<HolderSpace> FullDomains(ErasureCode code, IEnumerable<Bytes32> chosen)
         => chosen.Select(key => _holders.GetValueOrDefault(key)).OfType<HolderSpace>()
-            .GroupBy(static holder => holder.Domain).Where(zone => zone.Count() >= code.Parity)
+            .GroupBy(static holder => holder.Domain).Where(zone => zone.Count() >= code.ZonePiecesMax)
             .Select(static zone => zone.First());
 
     long RoomOf(HolderSpace holder, PiecePurpose purpose) => holder.Free - purpose switch

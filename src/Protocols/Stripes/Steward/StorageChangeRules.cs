@@ -44,12 +44,16 @@ static class StorageChangeRules
             ? $"without {holder.Name}, {reason}"
             : null;
 
-    /// <summary>Refuses to leave a market if the rented holders could never be drained.</summary>
-    public static string? CheckLeaving(CatalogSummary catalog)
-        => catalog.Code is { } code && catalog.Holders.Any(static holder => holder.IsRented)
-            && CheckCode(catalog.Holders.Where(static holder => !holder.IsRented), code) is { } reason
-            ? $"without the rented holders, {reason}"
-            : null;
+    /// <summary>Refuses to leave a market while the rented holders have data that could go nowhere else.</summary>
+    public static string? CheckLeaving(CatalogSummary catalog) => catalog.StripedBytes > 0 && NeedsRented(catalog)
+        ? $"the rented holders have {catalog.StripedBytes} bytes of objects, and the account's own are too few for "
+            + $"the code {catalog.Code}; move them to the members with `quil account leave --take-back`, add holders "
+            + "with `quil storage add`, or delete the objects with their versions"
+        : null;
+
+    /// <summary>The account leaves its market without data on holders, and gives up its recovery points.</summary>
+    public static bool GivesUpHolders(CatalogSummary catalog)
+        => catalog is { Rents: false, StripedBytes: 0 } && NeedsRented(catalog);
 
     public static string? CheckCode(IEnumerable<HolderRecord> holders, ErasureCode code)
     {
@@ -57,8 +61,8 @@ static class StorageChangeRules
         var placement = new PiecePlacement(
             inUse.Select(static holder => new HolderSpace(holder.Key, holder.Zone, 0, 0, HolderCondition.Healthy)), 0);
         return placement.Shortage(code, 0, [], PiecePurpose.NewData) is { } shortage
-            ? $"the code {code} needs {shortage}: it takes {code.N} holders, at most {code.Parity} of them in one "
-                + "zone; add holders with `quil storage add`, or choose another code"
+            ? $"the code {code} needs {shortage}: it takes {code.N} holders, at most {code.ZonePiecesMax} of them in "
+                + "one zone; add holders with `quil storage add`, or choose another code"
             : null;
     }
 
@@ -69,6 +73,10 @@ static class StorageChangeRules
             ? null
             : $"stripes may still need pieces on {holder.Name}; run `quil storage drain {holder.Name}` first, which "
                 + "also works if it is gone, or give the pieces up with --force";
+
+    static bool NeedsRented(CatalogSummary catalog)
+        => catalog.Code is { } code && catalog.Holders.Any(static holder => holder.IsRented)
+            && CheckCode(catalog.Holders.Where(static holder => !holder.IsRented), code) is not null;
 
     static bool AreSame(string known, string typed) => known.Equals(typed.Trim(), StringComparison.OrdinalIgnoreCase);
 

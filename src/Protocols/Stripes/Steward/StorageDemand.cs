@@ -31,6 +31,7 @@ sealed record StorageDemand(CatalogSummary Catalog, IReadOnlyList<HolderUse> Hol
         // Then no stripe names a draining holder, even if that refuses to drop its copies.
         var isMoved = backlog.Moves.Count + backlog.Repairs.Count + backlog.Corrections.Count == 0;
         var lacksRoom = isFull || (backlog.Repairs.WaitsFor ?? backlog.Moves.WaitsFor) is not null;
+        var givesUp = StorageChangeRules.GivesUpHolders(catalog) && backlog.Census.InUse(catalog) == 0;
         return new StorageDemand(catalog, [.. roster.All.Select(UseOf)]) { LacksRoom = lacksRoom };
 
         HolderUse UseOf(HolderMonitor holder)
@@ -41,8 +42,8 @@ sealed record StorageDemand(CatalogSummary Catalog, IReadOnlyList<HolderUse> Hol
                 IsLeaving = holder.IsLeaving,
                 RefusesPieces = holder.RefusesPieces,
                 IsDispensable = isCertain && !holder.Pieces.HasUnexplained && (holder.IsDraining || !holder.IsReachable)
-                    && !roster.PhraseNeeds(holder, catalog)
-                    && (backlog.Census.DependentsOf(holder.Key) == 0 || (holder.IsDraining && isMoved)),
+                    && ((givesUp && holder.IsDraining) || (!roster.PhraseNeeds(holder, catalog)
+                        && (backlog.Census.DependentsOf(holder.Key) == 0 || (holder.IsDraining && isMoved)))),
             };
         }
     }

@@ -87,7 +87,8 @@ sealed class StripeAssessment
             var holder = _roster.Find(Locations[index])!;
             var inZone = holder.Record.Zone is not { } zone ? 0
                 : staying.Count(other => zone.Equals(other.Zone, StringComparison.OrdinalIgnoreCase));
-            if (holder.IsLeaving || inZone >= Stripe.Code.Parity || staying.Exists(other => other.Key == holder.Key))
+            if (holder.IsLeaving || inZone >= Stripe.Code.ZonePiecesMax
+                || staying.Exists(other => other.Key == holder.Key))
                 Misplaced.Add(index);
             else
                 staying.Add(holder.Record);

@@ -26,8 +26,8 @@ sealed class WorkerChoice(
                     + $"engine at a usual price, but {Suitable.Count} do; see `quil market offers`";
             }
             var least = Suitable.Select(LeastBudget).Order().ElementAt(_market.Copies - 1);
-            return least <= _market.Budget ? null : FormattableString.Invariant(
-                $"the workers' advances need a budget of {RoundUp(least)} QUIL; raise --budget, or lower --fuel");
+            return least <= _market.Budget ? null
+                : $"the workers' advances need a budget of {Amounts.Quil(least)}; raise --budget, or lower --fuel";
         }
     }
 
@@ -57,18 +57,19 @@ sealed class WorkerChoice(
     static IEnumerable<HolderRecord> RecordsOf(IEnumerable<JobWorker> workers)
         => workers.Select(static worker => HolderRecord.Rented(worker.PublicKey, worker.Addresses));
 
-    static decimal RoundUp(ulong units)
-        => decimal.Round((decimal)units / Emission.UnitsPerQuil, 6, MidpointRounding.ToPositiveInfinity);
-
     /// <summary>A worker also gets pieces, so its prices for those count too.</summary>
     List<StorageOffer> FindSuitable()
     {
         var able = offers.Where(offer => offer is { IsLeaving: false, Compute.Cores: > 0 }
             && offer.Compute.EngineId == engine
             && addresses.RecordOf(offer, new HashSet<string>()).Addresses.Count > 0).ToList();
-        var fuelMax = OfferDraw.PriceMax(able, static offer => offer.Compute.FuelPrice);
-        var storageMax = OfferDraw.PriceMax(offers);
-        return able.FindAll(offer => offer.Compute.FuelPrice <= fuelMax && offer.ComparedPrice <= storageMax);
+        var storageMax = Math.Max(OfferDraw.PriceMax(offers), OfferDraw.PriceOfEnough(able, _market.Copies));
+        var usual = able.FindAll(offer => offer.ComparedPrice <= storageMax);
+        var fuelMax = Math.Max(
+            OfferDraw.PriceMax(able, FuelOf), OfferDraw.PriceOfEnough(usual, _market.Copies, FuelOf));
+        return usual.FindAll(offer => FuelOf(offer) <= fuelMax);
+
+        static ulong FuelOf(StorageOffer offer) => offer.Compute.FuelPrice;
     }
 
     /// <summary>Twice the advances for one core of each copy.</summary>

@@ -313,6 +313,7 @@ public sealed class HouseNetwork
             Alerts = _settings.Alerts?.Invoke(context.Node),
             Logs = _settings.Logs,
             Storage = _settings.Storage,
+            Holder = _settings.OwnPieces?.Invoke(context.Node),
             Scrub = _settings.Scrub,
             OpenBackups = (_, _) => Backups.Until(() => !context.Node.IsUp || context.Node.Starts != life),
             SharedFiles = _settings.SharedFiles?.Invoke(context.Node),

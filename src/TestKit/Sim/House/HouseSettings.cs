@@ -116,6 +116,9 @@ public sealed record HouseSettings
     /// <summary>Holders that start with the network. The members do not know them until they are added.</summary>
     internal int Holders { get; init; }
 
+    /// <summary>Lets a member hold pieces too.</summary>
+    internal Func<SimNode, HolderPorts?>? OwnPieces { get; init; }
+
     internal StorageTuning Storage { get; init; } = StorageTuning.Devnet;
 
     /// <summary>Gives a node the files with which it invites and removes servers.</summary>

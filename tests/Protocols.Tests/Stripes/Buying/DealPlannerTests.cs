@@ -44,6 +44,19 @@ public sealed class DealPlannerTests
     }
 
     [Fact]
+    public void One_large_free_offer_does_not_shut_out_the_others_that_a_stripe_needs()
+    {
+        var free = TestMarket.Offer(_sellers[0], 1 << 30) with { Price = 0 };
+        var demand = new StorageDemand(CatalogSummary.Empty with { Code = new(2, 3), Market = new("", Budget) }, []);
+        var portfolio = new DealPlanner(_account.Key, 0, TestMarket.Terms, Piece)
+            .Review(demand, Position with { Deals = [] }, _market.State.OfferOf);
+
+        var picked = _picker.Pick(portfolio, [free, .. _sellers[1..].Select(seller => TestMarket.Offer(seller))]);
+
+        Assert.Equal(4, picked.Count());
+    }
+
+    [Fact]
     public void A_limit_falls_only_after_the_stewards_quota_and_never_below_what_is_stored()
     {
         Step();
@@ -111,12 +124,13 @@ public sealed class DealPlannerTests
     }
 
     [Fact]
-    public void Leaving_needs_own_holders_and_coins_still_pay_the_rent_meanwhile()
+    public void Leaving_with_data_needs_own_holders_and_coins_still_pay_the_rent_meanwhile()
     {
         _budget = 0;
         var (portfolio, coin) = (Review(), Coin.Of(default, 0, Budget, _account.Address, 0));
         var catalog = portfolio.Demand.Catalog with { Holders = [.. _uses.Select(use => use.Record)] };
-        Assert.Contains("3 more holders", StorageChangeRules.CheckLeaving(catalog), StringComparison.Ordinal);
+        Assert.Null(StorageChangeRules.CheckLeaving(catalog));
+        Assert.Contains("--take-back", StorageChangeRules.CheckLeaving(catalog with { StripedBytes = 1 }));
         Assert.False(Funds(Position.Escrow));
         Assert.True(Funds(Position.Escrow with { RentPaid = Position.Escrow.Funded }));
 

@@ -55,7 +55,8 @@ public sealed class CheatingRateTests
 
         Assert.Equal(WorkerChoice.CoresMax, drawn.Cores);
         Assert.Null(ChoiceOf(Usual).Problem);
-        Assert.Contains("but 2 do", ChoiceOf(Usual with { Copies = 3 }).Problem, StringComparison.Ordinal);
+        Assert.Null(ChoiceOf(Usual with { Copies = 3 }).Problem);
+        Assert.Contains("but 3 do", ChoiceOf(Usual with { Copies = 4 }).Problem, StringComparison.Ordinal);
         Assert.Contains("raise --budget", ChoiceOf(Usual with { Budget = 800 }).Problem, StringComparison.Ordinal);
 
         WorkerChoice ChoiceOf(MarketSpec market)
