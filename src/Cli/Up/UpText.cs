@@ -40,7 +40,7 @@ static class UpText
         yield return $"{Units.Count(s.Nodes, "node")}, {chain}, {Units.Count((long)s.Objects, "object")}";
         yield return $"{s.ProofsAccepted} proofs accepted, {s.ProofsMissed} missed, "
             + (s.FinalLag is { } lag ? $"final up to {lag} frames behind the head" : "nothing known to be final");
-        yield return $"{Quil(s.Minted)} minted in final frames, {Quil(s.Reverted)} accrued and reverted";
+        yield return $"{Quil(s.Minted)} minted in final frames, {Quil(s.Reverted)} reverted";
         foreach (var (name, units) in s.EarnedUnits)
             yield return $"  {name} earned {Quil(units)}";
 

@@ -77,7 +77,7 @@ public sealed class WalletTests
         Assert.Empty(world.Rejects);
         wallet = WalletOf(world, payer);
         AwaitFinal(world, wallet, first.Id + 1);
-        Assert.Equal($"transfer 1.5 QUIL to {CoinAddress.Format(payee, world.Genesis.Chain)}",
+        Assert.Equal($"transfer 1.5000 QUIL to {CoinAddress.Format(payee, world.Genesis.Chain)}",
             Ask<OrderState>(world, wallet, new GetOrder(first.Id)).Description);
         Assert.Equal(OrderPhase.Unknown, Ask<OrderState>(world, wallet, new GetOrder(99)).Phase);
     }
@@ -104,7 +104,7 @@ public sealed class WalletTests
         wallet = WalletOf(world, payer);
         Assert.All(orders, order => AwaitFinal(world, wallet, order.Id));
         Assert.Equal(Enumerable.Range(1, 20), CoinsOf(payer, Bytes32.Zero).Select(static units => (int)units));
-        Assert.Equal(["Claimed", .. Enumerable.Repeat("Sent", 21)],
+        Assert.Equal(["Claimed", .. Enumerable.Repeat("Sent", 20)],
             Ask<WalletRead>(world, wallet, new GetWallet()).Book.History.Entries.Select(static one => $"{one.Kind}"));
 
         OrderState[] Pay(int from) => [.. Enumerable.Range(from, 10)

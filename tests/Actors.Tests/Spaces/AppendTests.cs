@@ -122,16 +122,17 @@ public sealed class AppendTests : RelayTest
         var snapshot = SampleSpace.BoxOf("snapshot", 500_000);
         Assert.Equal(RelayCodes.Full, await CodeAsync(Space.Append(Space.Data(Last, "more", bytes: 100_000))));
         Assert.Equal("", await CodeAsync(Space.Part(Last, snapshot)));
+        Assert.Equal("", await CodeAsync(Space.Part(Last, SampleSpace.BoxOf("further", 1_000_000))));
         Assert.Equal(RelayCodes.Full, await CodeAsync(Space.Part(Last, SampleSpace.BoxOf("more", 700_000))));
         var full = await Net[0].AskAsync<RelayRefused>(Space.Append(Space.Data(Last, "update", parts: [snapshot])));
         Assert.Equal(RelayCodes.Full, full.Code);
-        Assert.Contains("500000 of unfinished uploads", full.Message);
+        Assert.Contains("1500000 of unfinished uploads", full.Message);
 
         await AppendAsync(Space.Epoch(Last, new string('x', 150_000)));
         await AppendAsync(Space.Data(Last, "snapshot", floor: Last.Position + 1, parts: [snapshot]));
 
         var page = await ReadAsync();
-        Assert.Equal(page.Entries.Sum(static entry => entry.Length) + snapshot.Length, page.BytesUsed);
+        Assert.Equal(page.Entries.Sum(static entry => entry.Length) + snapshot.Length + 1_000_000, page.BytesUsed);
         await AppendDataAsync(1, bytes: 100_000);
     });
 

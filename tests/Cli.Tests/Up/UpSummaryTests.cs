@@ -58,7 +58,7 @@ public sealed class UpSummaryTests
         Assert.Equal(
         [
             "8 proofs accepted, 0 missed, final up to 3 frames behind the head",
-            "0.0000 QUIL minted in final frames, 1.0000 QUIL accrued and reverted",
+            "0.0000000025 QUIL minted in final frames, 1.000000000625 QUIL reverted",
         ], UpText.Summary(summary).Take(1..3));
         Assert.All(UpText.Summary(summary), line => Assert.InRange(line.Length, 1, 80));
         Assert.EndsWith("nothing known to be final", UpText.Summary(UpSummary.Of([samples[2]], null)).ElementAt(1),

@@ -151,7 +151,7 @@ public class AdminGatewayTests : IAsyncLifetime
         var (_, _, earning) = await NextAsync(events,
             (type, data) => type == "earning" && data.GetProperty("frame").GetInt32() == 3);
         Assert.Equal("266666666", earning.GetProperty("nowUnits").GetString());
-        Assert.Equal("score 30.00 of 90.00 x emission 0.1000000 QUIL = 0.0333333 QUIL",
+        Assert.Equal("score 30.00 of 90.00 x emission 0.1000 QUIL = 0.03333333325 QUIL",
             earning.GetProperty("formula").GetString());
         Assert.Equal("799999998", earning.GetProperty("hourUnits").GetString());
     }

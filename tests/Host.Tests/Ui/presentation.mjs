@@ -162,7 +162,7 @@ async function checkFormats(page) {
     range.selectNodeContents(cell);
     return [cell.textContent.replaceAll("\u00a0", " "), range.getClientRects().length];
   }));
-  assert.deepEqual(figures, [["123 456 789 012", 1], ["2026-02-01 01:35:09", 1], ["1234567890.9999", 1], ["1", 1]]);
+  assert.deepEqual(figures, [["123 456 789 012", 1], ["2026-02-01 01:35:09", 1], ["1234567890.999999999875", 1], ["1", 1]]);
 }
 
 /** Overrides some fields in the responses of one route. */
