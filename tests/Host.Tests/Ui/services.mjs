@@ -1,5 +1,5 @@
-// Uses the page of the services. Arguments: path of playwright-core, path of the browser, address with token, folder
-// for pictures ("" for none).
+// Uses the pages of the services and the files. Arguments: path of playwright-core, path of the browser, address with
+// token, folder for pictures ("" for none).
 import assert from "node:assert";
 import { withBrowser } from "./browser.mjs";
 
@@ -57,6 +57,15 @@ await withBrowser(async newPage => {
   await submit({ name: "visitor" });
   await press("allow", row("visitor"));
   await submit({});
+  await row("visitor").getByRole("button", { name: "drop policy" }).waitFor();
+  await press("allow", row("visitor"));
+  await submit({ actions: "sqs:SendMessage" });
+  await row("visitor").getByText("quil, quil-2").waitFor();
+  let keysMade = 0;
+  page.on("request", request => keysMade += Number(request.url().endsWith("CreateAccessKey")));
+  await row("visitor").getByRole("button", { name: "new key" }).dblclick();
+  await row("visitor").getByRole("button", { name: "revoke" }).waitFor();
+  assert.equal(keysMade, 1);
   await press("share", row("alias/browser"));
   await submit({ user: "visitor", operations: "encrypt decrypt" });
   await press("shares", row("alias/browser"));
@@ -79,5 +88,31 @@ await withBrowser(async newPage => {
       await page.screenshot({ path: `${pictures}/services-${width}.png`, fullPage: true });
     assert.ok(await page.evaluate(() => document.querySelector("main").scrollWidth <= innerWidth));
   }
+
+  await page.setViewportSize({ width: 1400, height: 1000 });
+  await page.click("nav >> text=Files");
+  const choose = async (click, content) => {
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), click()]);
+    await chooser.setFiles({ name: "report.txt", mimeType: "text/plain", buffer: Buffer.from(content) });
+  };
+  const report = page.locator("tr", { has: page.getByText("report.txt", { exact: true }) });
+  await press("new bucket");
+  await submit({ name: "browser-files" });
+  await press("keep versions", row("browser-files"));
+  await press("suspend versioning", row("browser-files"));
+  await row("browser-files").getByText("Suspended").waitFor();
+  await press("find", row("browser-files"));
+  await submit({ "key prefix": "rep" });
+  await choose(() => press("upload"), "one");
+  await report.getByText("3 B").waitFor();
+  await choose(() => press("upload"), "other");
+  await page.getByText("report.txt exists already").waitFor();
+  await press("replace", report);
+  await choose(() => page.click("button[type=submit]"), "another");
+  await report.getByText("7 B").waitFor();
+  await press("objects", row("browser-files"));
+  await page.getByRole("heading", { name: "Objects in" }).waitFor();
+  await press("delete", report);
+  await page.getByText("report.txt: this is permanent").waitFor();
   assert.deepEqual(errors, []);
 });

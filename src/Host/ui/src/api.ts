@@ -187,8 +187,8 @@ export async function post<T>(path: string, body?: unknown): Promise<T> {
 }
 
 /** Sends a write request and ignores the response body. */
-export async function send(method: string, path: string, body?: Blob): Promise<void> {
-  await check(await fetch(`/api/v1/${path}`, { method, headers: { "x-quil-csrf": session.csrf }, body }));
+export async function send(method: string, path: string, body?: Blob, headers = {}): Promise<void> {
+  await check(await fetch(`/api/v1/${path}`, { method, headers: { ...headers, "x-quil-csrf": session.csrf }, body }));
 }
 
 /** Reads a stream of JSON lines until it ends or `signal` ends it. */

@@ -1,11 +1,14 @@
 import "./services.css";
 import { Action } from "./action";
-import { Bucket, get, Items, linkTo, send, StoredObject } from "./api";
+import { ApiError, Bucket, get, Items, linkTo, send, StoredObject } from "./api";
 import { el } from "./dom";
 import { bytes, time } from "./format";
 import { Listing, ServiceCard } from "./service-card";
 
 interface Page { items: StoredObject[]; isTruncated: boolean; next: string; nextVersion?: string }
+
+/** `isKept` says that deleting or replacing the object leaves it as a version. */
+type Row = StoredObject & { isKept: boolean };
 
 const query = (items: Record<string, string | undefined>) =>
   new URLSearchParams(Object.entries(items).filter((item): item is [string, string] => item[1] !== undefined));
@@ -24,12 +27,24 @@ function choose(): Promise<File | undefined> {
   });
 }
 
-function objects(bucket: string, prefix: string, withVersions: boolean): Listing<StoredObject> {
+const keepsVersions = async (name: string) => (await get<Bucket>(`bucket?${query({ name })}`)).versioning === "Enabled";
+
+/** Refuses to overwrite an object that would be lost. */
+async function create(bucket: string, key: string, file: File): Promise<void> {
+  const condition = await keepsVersions(bucket) ? {} : { "if-none-match": "*" };
+  await send("PUT", `object?${query({ bucket, key })}`, file, condition).catch(error => {
+    throw error instanceof ApiError && error.status === 412
+      ? new Error(`${key} exists already. To overwrite it, press "replace" in its row.`) : error;
+  });
+}
+
+function objects(bucket: string, prefix: string, withVersions: boolean): Listing<Row> {
+  const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
   const upload: Action = {
     name: "upload",
     run: async () => {
       const file = await choose();
-      return file && send("PUT", `object?${query({ bucket, key: prefix + file.name })}`, file);
+      return file && create(bucket, folder + file.name, file);
     },
   };
   return {
@@ -37,7 +52,9 @@ function objects(bucket: string, prefix: string, withVersions: boolean): Listing
     from: async page => {
       const list = await get<Page>(`${withVersions ? "versions" : "objects"}?${
         query({ bucket, prefix, max: "100", ...page as object })}`);
-      return [list.items, list.isTruncated ? { after: list.next, afterVersion: list.nextVersion } : undefined];
+      const keepsAll = await keepsVersions(bucket);
+      const rows = list.items.map(item => ({ ...item, isKept: keepsAll || (item.version ?? "null") !== "null" }));
+      return [rows, list.isTruncated ? { after: list.next, afterVersion: list.nextVersion } : undefined];
     },
     columns: ["key", "size", "modified", "version", "protected by"],
     cells: item => [
@@ -51,9 +68,17 @@ function objects(bucket: string, prefix: string, withVersions: boolean): Listing
     acts: item => {
       const version = withVersions ? item.version : undefined;
       const run = () => send("DELETE", `object?${query({ bucket, key: item.key, version })}`);
+      const replace: Action = {
+        name: "replace", warning: item.isKept ? "it stays as a version" : "its present content is lost",
+        run: async () => {
+          const file = await choose();
+          return file && send("PUT", `object?${query({ bucket, key: item.key })}`, file);
+        },
+      };
       return item.isDeleteMarker ? [{ name: item.isLatest ? "undelete" : "remove", run }] : [
         { name: "download", run: async () => download(item) },
-        { name: "delete", run, warning: item.version && !version ? "a delete marker hides it" : "this is permanent" },
+        ...withVersions && !item.isLatest ? [] : [replace],
+        { name: "delete", run, warning: item.isKept && !version ? "a delete marker hides it" : "this is permanent" },
       ];
     },
   };
@@ -71,7 +96,7 @@ export class Files {
     add: { name: "new bucket", fields: { name: "" }, run: name => send("PUT", `bucket?${query({ name })}`) },
     acts: one => this.acts(one),
   });
-  private opened?: ServiceCard<StoredObject>;
+  private opened?: ServiceCard<Row>;
   readonly root = el("main", { class: "services" }, this.buckets.root);
 
   async load(): Promise<void> {

@@ -177,4 +177,11 @@ class App {
 const theme = localStorage.getItem("quil-theme");
 if (theme !== null)
   document.documentElement.dataset.theme = theme;
+// The second click of a double click would repeat an action, or answer the question that the first one has raised.
+document.addEventListener("click", event => {
+  if (event.detail > 1 && (event.target as Element).closest("button")) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, { capture: true });
 void new App(document.getElementById("app")!).start();

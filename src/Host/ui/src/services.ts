@@ -210,6 +210,11 @@ const leases: Listing<Lease> = {
   ],
 };
 
+function unusedName(policies: string[], number = 1): string {
+  const name = number === 1 ? "quil" : `quil-${number}`;
+  return policies.includes(name) ? unusedName(policies, number + 1) : name;
+}
+
 const users: Listing<User> = {
   title: "Access", from: ["iam/DescribeUsers", "Users"], empty: "There is only the root key.",
   columns: ["user", "keys", "policies"],
@@ -219,8 +224,10 @@ const users: Listing<User> = {
   acts: ({ UserName, Keys, Policies }) => [
     show("new key", "iam/CreateAccessKey", { UserName }),
     {
-      name: "allow", fields: { policy: "quil", actions: "s3:GetObject, s3:ListBucket", resources: "*" },
-      run: (PolicyName, ...lists) => {
+      name: "allow", fields: { policy: unusedName(Policies), actions: "s3:GetObject, s3:ListBucket", resources: "*" },
+      run: async (PolicyName, ...lists) => {
+        if (Policies.includes(PolicyName))
+          throw new Error(`${UserName} has a policy ${PolicyName}. Choose another name, or drop that one first.`);
         const [Action, Resource] = lists.map(list => list.split(/\s*,\s*/));
         const policy = { Version: "2012-10-17", Statement: { Effect: "Allow", Action, Resource } };
         return call("iam/PutUserPolicy", { UserName, PolicyName, PolicyDocument: JSON.stringify(policy) });
