@@ -1,7 +1,7 @@
 // A list is a private graph, with a private chat that is named after the graph's id.
 import {
-  type Changes, formatName, type Graph, iri, literal, type PrivateChat, PrivateClient, type PrivateGraph, statement,
-  UnknownOutcome,
+  type Changes, formatName, type Graph, iri, literal, type PrivateChat, PrivateClient, type PrivateGraph, SpaceError,
+  statement, UnknownOutcome,
 } from '@quilactors/private';
 import init, * as oxigraph from 'oxigraph/web.js';
 import wasm from 'oxigraph/web_bg.wasm';
@@ -25,9 +25,25 @@ function element(tag: string, properties: object, ...children: (Node | string)[]
   return node;
 }
 
+/** The package's own texts advise calls that this page does not offer. */
+const explanations: Partial<Record<SpaceError['code'], string>> = {
+  exists: 'You have this list already. Send the link to the person whom it invites.',
+  removed: 'You are no longer a member of this list. Ask a member for a new link.',
+  refused: 'That was refused. Try another name, or ask a member for a new link.',
+};
+
 function notify(problem: unknown) {
-  $('notice').textContent = problem instanceof Error ? problem.message : String(problem);
+  $('notice').textContent = (problem instanceof SpaceError && explanations[problem.code])
+    || (problem instanceof Error ? problem.message : String(problem));
   $('notice').hidden = !problem;
+}
+
+/** The package reports an outage, but not its end. */
+async function watchOutage(client: PrivateClient) {
+  const text = $('notice').textContent;
+  if (text?.endsWith('This device keeps trying.') && await client.sync().then(() => true, () => false)
+    && $('notice').textContent === text) notify('');
+  setTimeout(watchOutage, 3000, client);
 }
 
 /** If the connection breaks during a write, this waits until its outcome is known. */
@@ -50,6 +66,7 @@ function onSubmit(id: string, action: (field: (name: string) => string) => Promi
     notify('');
     const fields = new FormData(form);
     const inputs = [...form.querySelectorAll('input')];
+    if (inputs.some(input => input.required && !input.value.trim())) return notify('Please type more than spaces.');
     const setBusy = (isBusy: boolean) => inputs.forEach(input => input.readOnly = isBusy);
     setBusy(button.disabled = true);
     await action(name => String(fields.get(name)).trim()).then(() => form.reset(), notify);
@@ -132,8 +149,14 @@ async function showList(client: PrivateClient, list: PrivateGraph) {
   document.title = $('title').textContent = list.name.slice(5);
   $('main').hidden = false;
   // A name cannot change. If the list named its chat, a member could point it at another chat of this user.
-  const chat = client.spaces()
-    .then(spaces => client.chat(spaces.find(space => space.name === chatName(list))?.id ?? chatName(list)));
+  const chat = client.spaces().then(async spaces => {
+    const found = spaces.find(space => space.name === chatName(list));
+    const { members } = await list.who();
+    // A list that was never shared may lack its chat, if the connection broke between their creations.
+    return !found && members.length === 1 ? client.createChat(chatName(list), { as: members[0]?.name })
+      : client.chat(found?.id ?? chatName(list));
+  });
+  void watchOutage(client);
   onSubmit('send', field => once(async () => (await chat).send(field('text'))));
   onSubmit('add', field => {
     const item = iri(`urn:uuid:${crypto.randomUUID()}`);
@@ -153,7 +176,6 @@ async function showList(client: PrivateClient, list: PrivateGraph) {
 onSubmit('create', async field => {
   const [client, as] = [await user(), field('name')];
   const list = await client.createGraph(`list ${field('list')}`, { as });
-  await client.createChat(chatName(list), { as });
   location.replace(`/?list=${list.id}`);
 });
 onSubmit('join', async () => {

@@ -110,6 +110,7 @@ public sealed class PrivateClient : IAsyncDisposable
         RequireSameBucket(_device, relay);
         await _personal.SyncAsync(cancel);
         name = name is null ? null : await RequireFreeAsync(name, cancel);
+        await _catalog.RequireNoInviterAsync(secret.Name, cancel);
         var start = await Newcomer.ClaimAsync(_device, secret, _options, cancel);
         return Open(await _catalog.AddAsync(start, name, cancel));
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using QuilActors.Protocols.Spaces;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Client.Private;
 
@@ -73,6 +74,28 @@ sealed class SpaceCatalog(DeviceFolder device, PersonalSpace personal, PrivateOp
         }
         await space.SyncAsync(cancel);
         return space;
+    }
+
+    /// <summary>A claim uses a link up, so a member who only tries it must not make one.</summary>
+    public async Task RequireNoInviterAsync(Bytes32 welcome, CancellationToken cancel)
+    {
+        foreach (var space in await ListAsync(cancel))
+        {
+            try
+            {
+                var state = (await OpenAsync(space, cancel)).State;
+                if (!state.Members.Any(one => one.Welcome == welcome && one.Number != state.Self))
+                    continue;
+            }
+            catch (PrivateException)
+            {
+                // A space that cannot be opened must not keep the user from joining another.
+                continue;
+            }
+            throw new PrivateException(PrivateError.Conflict,
+                $"this link invites somebody else to a space that you already have: {space.Title}",
+                "it still works, so pass it on");
+        }
     }
 
     /// <summary>Erases a space from all of the user's devices.</summary>

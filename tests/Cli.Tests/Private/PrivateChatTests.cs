@@ -54,6 +54,10 @@ public sealed class PrivateChatTests
         await FailsAsync(PrivateError.Conflict, () => club.InviteAsync("bob"));
         await FailsAsync(PrivateError.Denied, async () => await (await bob.GetAsync("club-2")).InviteAsync("eve"));
         await FailsAsync(PrivateError.Conflict, async () => await bob.JoinAsync(await club.InviteAsync("twice")));
+        var (host, guest) = (await eve.CreateChatAsync("own"), await world.UserAsync("guest"));
+        var tried = await host.InviteAsync("guest");
+        await FailsAsync(PrivateError.Conflict, () => eve.JoinAsync(tried));
+        Assert.Equal("own", (await guest.JoinAsync(tried)).Name);
 
         var late = await club.InviteAsync("eve");
         world.Clock.Advance(TimeSpan.FromDays(7));

@@ -1,5 +1,5 @@
 // A user's spaces on one device.
-import { fromHex, toHex } from './core/bytes.js';
+import { equal, fromHex, toHex } from './core/bytes.js';
 import { check, hasCode, SpaceError } from './core/errors.js';
 import type { Settings } from './core/members.js';
 import { trimName } from './core/names.js';
@@ -123,11 +123,18 @@ export class Client implements AsyncDisposable {
     const { environment } = this.#connection;
     const listed = await withProfileLock(environment.store, async () => {
       await this.#personal.sync();
-      const { welcome, claim, folder } = await claimFor(environment, await welcomeName(ticket));
+      const name = await welcomeName(ticket);
+      const { welcome, claim, folder } = await claimFor(environment, name);
       const spaces = await this.#list();
       const earlier = spaces.find(space => space.folder === folder);
       if (earlier) return earlier;
 
+      // A claim uses the link up, so a member who only tries it must not make one.
+      for (const space of spaces) {
+        const head = await (await this.#log(space)).archive.head().catch(() => undefined);
+        check(!head?.state.group?.members.some(member => equal(member.welcome, name)), 'exists',
+          'This link invites somebody else to a space that the user already has. It still works for them.');
+      }
       const state = await fetchWelcome(this.#connection, ticket);
       const id = toHex(state.id);
       check(!spaces.some(space => space.id === id) && !(await this.#profile()).personal.startsWith(id), 'exists',

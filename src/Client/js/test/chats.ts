@@ -44,7 +44,9 @@ test('a link works for one guest, who may use it again after an interruption', a
   await fails(thief.join(link), 'claimed');
   assert.equal(await cid.join(link), await cid.join(link));
   await fails(thief.join(link), 'no-welcome');
-  await fails(ann.join(await anns.invite('self')), 'exists');
+  const tried = await anns.invite('dee');
+  await fails(ann.join(tried), 'exists');
+  await (await world.open('dee')).join(tried);
   await fails(cid.join(await ann.addDevice('phone')), 'invalid');
   await fails(cid.join(link.replace('/notes', '/other')), 'invalid');
   await cid.join((await (await ann.createChat('second')).invite('cid')).replace('relay.test', 'node2.test'));
