@@ -140,7 +140,8 @@ static class HolderNode
         certificates?.Warn = line => system.Log.Warning("{0}", line);
         var port = new HolderAdminPort(
             new HolderAdmin(AskWithCertificateAsync, findWallet, validator) { Payer = payer }
-                .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
+                .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address),
+                    AdminAccess.DashboardUrl(admin), Dashboard.ServeAsync));
         var tls = admin.TlsListen is null ? null : GatewayTls.At(admin.TlsListen, certificates);
         await port.ServeAsync(admin.PlainListen, tls, admin.Socket, async () =>
         {

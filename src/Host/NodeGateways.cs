@@ -112,7 +112,8 @@ sealed class NodeGateways(
         platform.Advertised = () => tls.Advertised(appsPorts);
         ports.Feed.PortIssues = () => (appsPorts?.Issues(hasApps: apps.Ports.Directory.Count > 0) ?? [])
             .Concat(mqttPorts.Select(static port => port?.IssueOf(isNeeded: false)).OfType<HealthIssue>()
-                .Select(static issue => issue with { Subject = "MQTT" }));
+                .Select(static issue => issue with { Subject = "MQTT" }))
+            .Concat(cluster?.View.Lost().Select(static machine => HealthModel.LostMachine(machine.Name)) ?? []);
         apps.TcpPorts.Start(() => platform.Tunnels);
         var builds = new BuildPorts(
             ports.Identity, apps.Ports, new BuildRunner(admin, builder, node.Logs), node.Services.AskAsync);

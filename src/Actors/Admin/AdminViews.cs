@@ -200,6 +200,7 @@ public sealed class AdminViews(AdminSettings settings)
     public static EarningEntryView EntryOf(FrameRewardEntry entry) => new()
     {
         Frame = entry.Frame,
+        Selector = entry.Selector,
         Timestamp = Instant.FromUnixMilliseconds(entry.TimestampMs),
         State = entry.State,
         Units = entry.Units,
@@ -222,6 +223,7 @@ public sealed class AdminViews(AdminSettings settings)
         ChunkRoot = shard.ChunkRoot,
         ContentRoot = shard.ContentRoot,
         Members = shard.Holders,
+        Unreachable = [.. shard.Holders.Intersect(vitals.Unreachable)],
         Coverage = vitals.ReplicasOf(shard) switch { >= 3 => "healthy", 2 => "warning", _ => "halt-risk" },
         CommittedFrame = shard.CommittedFrame,
         Epoch = shard.Epoch,

@@ -27,9 +27,10 @@ public sealed class ConsensusViews(AdminViews views)
             CheckpointFrames = round.CheckpointFrames,
             Reason = views.FinalityOf(finality, round.Head, chain.Phase).Reason,
         },
-        Forks = [.. round.Branches.Select(branch => new ForkView(
-            branch.Fork, branch.Number, branch.Selector, branch.Prover, views.NameOf(branch.Prover),
-            branch.PreferredBy))],
+        Forks = [.. round.Branches.Where(branch => branch.Fork >= (chain.Finality?.Final.Number ?? 0))
+            .Select(branch => new ForkView(
+                branch.Fork, branch.Number, branch.Selector, branch.Prover, views.NameOf(branch.Prover),
+                branch.PreferredBy))],
         Reorgs = reorgs,
         RequestsWaiting = chain.RequestsWaiting,
     };

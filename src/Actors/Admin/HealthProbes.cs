@@ -78,8 +78,7 @@ sealed class HealthProbes(
     {
         var active = feed.Members?.Items.Where(static one => one.State == nameof(MemberState.Active)).ToArray()
             ?? _founders;
-        var heard = feed.Peers.Where(static peer => peer.SilentSeconds is null).Select(static peer => peer.Id)
-            .ToHashSet();
+        var heard = feed.HeardPeers();
         var others = active.Where(one => one.PeerId != status.PeerId).ToLookup(one => heard.Contains(one.PeerId));
         if (feed.AreShardsRead)
             StartDue(others[true], shards);

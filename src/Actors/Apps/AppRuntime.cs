@@ -43,6 +43,7 @@ sealed class AppRuntime
         };
         PeersProps = AppPeersActor.Props(node, members, channel);
         MemberDirectory = channel;
+        Machines = members;
         Members = new MemberQueries(system, members, channel);
         Findings = new AppFindings(Scope, LocalApps, report, Members);
         ports.Databases?.Caches.Others["databases"] = new IdleDatabases(Scope, LocalApps).ShrinkAsync;
@@ -78,6 +79,8 @@ sealed class AppRuntime
     public MemberQueries Members { get; }
 
     public IMemberDirectory MemberDirectory { get; }
+
+    public IMachines Machines { get; }
 
     public ReceiptVerifier Verifier { get; }
 

@@ -18,6 +18,9 @@ sealed class RewardLedger : HeadFollower
 
     readonly SortedDictionary<Bytes32, UInt128> _accrued = [];
     readonly LinkedList<FrameRewardEntry> _history = [];
+
+    /// <summary>The frames of the history whose newest entry is reverted.</summary>
+    readonly HashSet<Bytes32> _undone = [];
     EmissionComputed? _newest;
     RewardsConfirmed _confirmed = RewardsConfirmed.None;
     UInt128 _emitted, _reverted;
@@ -89,7 +92,7 @@ sealed class RewardLedger : HeadFollower
         foreach (var (prover, units) in snapshot.Accrued)
             _accrued.Add(prover, units);
         foreach (var entry in snapshot.History)
-            _history.AddLast(entry);
+            Append(entry);
     }
 
     /// <summary>Resets the totals. This node's history is kept, with a gap.</summary>
@@ -102,7 +105,7 @@ sealed class RewardLedger : HeadFollower
         (_newest, Last) = (begun.Newest, begun.Newest.Selector);
         for (var item = _history.Last; item?.Value.Frame > begun.Fork; item = item.Previous)
         {
-            if (item.Value is not { IsReverted: false } entry)
+            if (item.Value is not { IsReverted: false } entry || !_undone.Add(entry.Selector))
                 continue;
             _reverted = checked(_reverted + entry.Units);
             item.Value = entry with
@@ -120,7 +123,10 @@ sealed class RewardLedger : HeadFollower
         _emitted = checked(_emitted + emission.Reward.EmissionUnits);
         _newest = emission;
         Last = emission.Selector;
-        Remember(emission, FrameRewardEntry.Accrued);
+        var isBack = _undone.Contains(emission.Selector);
+        var own = Remember(emission, FrameRewardEntry.Accrued);
+        if (isBack)
+            _reverted -= UInt128.Min(own, _reverted);
     }
 
     void Apply(RewardReverted reverted)
@@ -138,15 +144,24 @@ sealed class RewardLedger : HeadFollower
     UInt128 Remember(EmissionComputed emission, string state, string reason = "")
     {
         var own = emission.Reward.Provers.FirstOrDefault(prover => prover.Prover == Settings.Identity.Address);
-        _history.AddLast(new FrameRewardEntry(
+        Append(new FrameRewardEntry(
             emission.Frame, emission.Selector, emission.TimestampMs, state, own?.Units ?? 0, own?.Score ?? 0,
             emission.Reward.ScoreTotal, emission.Reward.EmissionUnits, own?.Proofs ?? 0)
         {
             Reason = reason,
         });
-        if (_history.Count > HistoryMax)
-            _history.RemoveFirst();
         return own?.Units ?? 0;
+    }
+
+    void Append(FrameRewardEntry entry)
+    {
+        _history.AddLast(entry);
+        _ = entry.IsReverted ? _undone.Add(entry.Selector) : _undone.Remove(entry.Selector);
+        if (_history.Count <= HistoryMax)
+            return;
+        if (_history.First!.Value is { IsReverted: true } oldest)
+            _undone.Remove(oldest.Selector);
+        _history.RemoveFirst();
     }
 
     ChainEarnings Earnings(GetEarnings query, IReadOnlyDictionary<Bytes32, ProofCounts> counts)

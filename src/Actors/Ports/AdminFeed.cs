@@ -184,4 +184,8 @@ public sealed class AdminFeed
 
     /// <summary>Dead letters one by one.</summary>
     public EventRing Letters { get; } = new();
+
+    /// <summary>The ids of the peers that are connected and not silent.</summary>
+    internal HashSet<string> HeardPeers()
+        => [.. Peers.Where(static peer => peer.SilentSeconds is null).Select(static peer => peer.Id)];
 }

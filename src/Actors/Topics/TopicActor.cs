@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Wire;
 
@@ -7,7 +8,7 @@ namespace QuilActors.Actors.Topics;
 
 /// <summary>One joined topic: passes candidates to the validator and its verdicts to the router. If the validator times
 /// out or stops, its pending candidates end as LocalFault. The router bounds their number.</summary>
-sealed class TopicActor : ReceiveActor, IWithTimers
+sealed class TopicActor : ReceiveActor, IWithTimers, IInspectable
 {
     static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 
@@ -19,6 +20,7 @@ sealed class TopicActor : ReceiveActor, IWithTimers
     readonly TimeSpan _timeout;
     readonly ILoggingAdapter _log = Context.GetLogger();
     IActorRef _validator;
+    long _candidates;
 
     public TopicActor(Key topic, IActorRef validator, IActorRef router, TimeSpan timeout)
     {
@@ -38,6 +40,14 @@ sealed class TopicActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    public IReadOnlyDictionary<string, object?> Inspect() => new SortedDictionary<string, object?>
+    {
+        ["topic"] = $"{_topic}",
+        ["validator"] = _validator,
+        ["candidates"] = _candidates,
+        ["awaiting a verdict"] = _open.Count,
+    };
+
     protected override void PreStart() => Context.Watch(_validator);
 
     void OnCandidates(CandidatesArrived arrived)
@@ -46,6 +56,7 @@ sealed class TopicActor : ReceiveActor, IWithTimers
         var wasEmpty = _byAge.Count == 0;
         foreach (var item in arrived.Items)
         {
+            _candidates++;
             _open.Add(item.Ticket);
             _byAge.Enqueue((item.Ticket, deadline));
             _validator.Tell(new Candidate(item.Ticket, item.Topic, item.Author, item.From, item.Data));

@@ -14,7 +14,7 @@ static class BuildVerbs
         { Description = "its number; by default the newest", Arity = ArgumentArity.ZeroOrOne };
         var pull = new Option<bool>("--pull") { Description = "look up the tags of the services' images again" };
         var force = new Option<bool>("--force") { Description = "confirm the change for which it was refused" };
-        var discard = new DiscardOption();
+        var (discard, adopt) = (new DiscardOption(), DeployConsent.AdoptOption());
         return Verb.Group("builds", "List, follow and cancel the builds on members",
             Verb.Ask(context, "ls", "List an app's last builds", async (parsed, admin, print, cancel) => print.List(
                 (await admin.CallAsync(app.Route(parsed, AppBuildRoutes.List), cancel)).Items,
@@ -34,9 +34,10 @@ static class BuildVerbs
                 var route = Of(AppBuildRoutes.Repeat, await FindAsync(parsed, admin, cancel))
                     .With(AppBuildRoutes.Flag, parsed.GetValue(pull) ? pull.Name : null)
                     .With(AppBuildRoutes.Flag, parsed.GetValue(force) ? force.Name : null)
-                    .With(AppBuildRoutes.Flag, parsed.GetValue(discard) ? discard.Name : null);
+                    .With(AppBuildRoutes.Flag, parsed.GetValue(discard) ? discard.Name : null)
+                    .With(AppBuildRoutes.Flag, parsed.GetValue(adopt) ? adopt.Name : null);
                 await FollowAsync(context, parsed, admin, await admin.CallAsync(route, cancel), cancel);
-            }, app, number, pull, force, discard));
+            }, app, number, pull, force, discard, adopt));
 
         async Task<BuildView> FindAsync(ParseResult parsed, AdminClient admin, CancellationToken cancel)
             => (await admin.CallAsync(app.Route(parsed, AppBuildRoutes.List), cancel)).Items

@@ -66,11 +66,11 @@ static class DeployVerb
         var remote = new Option<bool>("--remote") { Description = "upload the source, and build on a member" };
         var local = new Option<bool>(BuildPlace.LocalOption) { Description = "build here, also on macOS and Windows" };
         var pool = PoolOption("run it on the hosts of this pool, or on the members; later deploys keep it");
-        var discard = new DiscardOption();
+        var (discard, adopt) = (new DiscardOption(), DeployConsent.AdoptOption());
         Symbol[] all =
         [
             folder, name, .. access.All, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset, remote, local, method, seen, pool, discard,
+            showSecrets, reset, remote, local, method, seen, pool, discard, adopt,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -124,17 +124,18 @@ static class DeployVerb
             return ExitCode.Ok;
 
             Task DeployRemotelyAsync() => new RemoteDeploy(context, parsed, path, flags, compose)
-                .RunAsync(parsed.GetValue(reset), parsed.GetValue(discard), cancel);
+                .RunAsync(parsed.GetValue(reset), Consent(), cancel);
+
+            DeployConsent Consent() => new(parsed.GetValue(discard)) { AdoptsData = parsed.GetValue(adopt) };
 
             async Task<DeployConsent> AskAsync(AdminClient admin, string app)
             {
                 // A member builds in a temporary folder, and a registry's image needs none.
                 if (context.IsInBuild || (flags.Image is { } own && ImageSource.Of(own) is ImageSource.Registry))
-                    return new(parsed.GetValue(discard));
+                    return Consent();
                 var root = DeployPlan.FolderOf(path, compose);
                 var isNamed = (flags.Name ?? ProcessProject.NameIn(root)) is not null;
-                return new(
-                    parsed.GetValue(discard), await ProjectIdentity.ClaimAsync(admin, root, app, isNamed, cancel));
+                return Consent() with { Project = await ProjectIdentity.ClaimAsync(admin, root, app, isNamed, cancel) };
             }
         }, all);
     }
@@ -180,7 +181,7 @@ static class DeployVerb
             return false;
         using var admin = context.Admin(parsed);
         var check = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plan.Project.Flags.Pool)
-            .With(AppRoutes.DiscardFiles, true);
+            .With(AppRoutes.DiscardFiles, true).With(AppRoutes.AdoptData, true);
         // Layers and builds on members begin at the same level.
         var obstacle = BuildPlace.LocalInputOf(plan, compose) is { } input ? $"the project takes {input}"
             : (await admin.CallAsync(check, plan.Project.Draft, cancel)).TakesLayers ? null

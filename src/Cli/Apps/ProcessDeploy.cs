@@ -165,7 +165,7 @@ sealed class ProcessDeploy(
     async Task<AppCheckView> CheckAsync(ProcessBuild build, CancellationToken cancel)
     {
         var route = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, Project.Flags.Pool)
-            .With(AppRoutes.DiscardFiles, consent.DiscardsFiles);
+            .With(AppRoutes.DiscardFiles, consent.DiscardsFiles).With(AppRoutes.AdoptData, consent.AdoptsData);
         var check = await admin.CallAsync(route, build, cancel);
         foreach (var warning in check.Warnings?.Where(_warned.Add) ?? [])
             context.Complain($"warning: {warning}");

@@ -10,7 +10,7 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
 
     bool IsPulled => flags.Image is { } image && ImageSource.Of(image) is ImageSource.Registry;
 
-    public async Task RunAsync(bool resetsFlags, bool discardsFiles, CancellationToken cancel)
+    public async Task RunAsync(bool resetsFlags, DeployConsent consent, CancellationToken cancel)
     {
         if (compose.AllowedPaths is [_, ..] || flags.IsDryRun)
             throw new CliException(ExitCode.Usage, "Usage", "--remote takes neither --allow-path nor --dry-run");
@@ -21,7 +21,7 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
                 "choose the package with `quil app source NAME --path FOLDER`, and deploy the root with that --name");
         }
         using var admin = context.Admin(parsed);
-        var (name, words) = (flags.Name ?? FindName(), Words(resetsFlags, discardsFiles));
+        var (name, words) = (flags.Name ?? FindName(), Words(resetsFlags, consent));
         var isNamed = (flags.Name ?? ProcessProject.NameIn(_source.Root)) is not null;
         var marks = await ProjectIdentity.ClaimAsync(admin, _source.Root, name, isNamed, cancel);
         await SendVariablesAsync(admin, name, cancel);
@@ -48,13 +48,14 @@ sealed class RemoteDeploy(CliContext context, ParseResult parsed, string path, D
             ?? throw new CliException(ExitCode.Usage, "Usage", "the app has no name", "choose one with --name");
     }
 
-    List<string> Words(bool resetsFlags, bool discardsFiles)
+    List<string> Words(bool resetsFlags, DeployConsent consent)
     {
         (string Word, bool IsOn)[] switches =
         [
             (BuildFlags.Public, flags.IsPublic == true), (BuildFlags.Private, flags.IsPublic == false),
             ("--database", flags.HasDatabase), ("--no-build", flags.SkipsBuild), ("--pull", flags.Pulls),
-            ("--force", flags.IsForced), (KeptFlags.ResetOption, resetsFlags), (BuildFlags.DiscardFiles, discardsFiles),
+            ("--force", flags.IsForced), (KeptFlags.ResetOption, resetsFlags),
+            (BuildFlags.DiscardFiles, consent.DiscardsFiles), (BuildFlags.AdoptData, consent.AdoptsData),
         ];
         return
         [

@@ -30,7 +30,7 @@ sealed class StatedDeploy(CliContext context, AdminClient admin)
         var (plain, draft) = (stated.Plain, plan.Project.Draft);
         var names = Seed is not null ? [] : await ListVariablesAsync(admin, draft.Name, cancel);
         var route = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plain.Flags.Pool)
-            .With(AppRoutes.DiscardFiles, true);
+            .With(AppRoutes.DiscardFiles, true).With(AppRoutes.AdoptData, true);
         AppCheckView? live = null;
         try
         {

@@ -55,6 +55,11 @@ static class EventsCommand
             new("KIND", static one => one.Kind), new("EVENT", static one => one.Message),
             new("REMEDY", static one => one.Fix, WideOnly: true));
         foreach (var open in events.Open)
-            context.Say(parsed, $"open since {print.Time(open.Time)}: {open.Message}; {open.Fix}");
+        {
+            var remedy = open.IsRecovering == true ? "that is over, and the incident ends shortly" : open.Fix;
+            context.Say(parsed, $"open since {print.Time(open.Time)}: {open.Message}; {remedy}");
+        }
+        foreach (var pending in events.Pending)
+            context.Say(parsed, $"pending: {pending.Message}; {pending.Fix}");
     }
 }

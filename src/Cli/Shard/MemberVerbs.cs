@@ -17,9 +17,12 @@ static class MemberVerbs
             var members = await admin.CallAsync(MemberRoutes.List, cancel);
             print.List(members.Items, AdminJson.Default.MemberView,
                 new("NODE", m => m.Name.Length > 0 ? m.Name : m.Address.ToShortString()),
-                new("STATE", m => m.IsRevoked ? $"{m.State}, revoked" : m.State),
+                new("STATE", m => m.IsRevoked ? $"{m.State}, revoked"
+                    : m is { IsReachable: false, State: not (nameof(MemberState.Left) or nameof(MemberState.Kicked)) }
+                        ? $"{m.State}, unreachable" : m.State),
                 new("SINCE", m => m.Since == 0 ? "-" : $"frame {m.Since}", Short: m => $"{m.Since}"),
-                new("LEADS", m => m.Position is { } place ? place == 0 ? "next" : $"in {place}" : "-"),
+                new("LEADS", m => m is { IsReachable: not false, Position: { } place }
+                    ? place == 0 ? "next" : $"in {place}" : "-"),
                 new("SENIORITY", m => m.Seniority.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("SILENT", m => m.Silence == 0 ? "-" : Units.Count((int)m.Silence, "vote"), Right: true),
                 new("ADDRESS", m => m.ShownAddress, WideOnly: true),

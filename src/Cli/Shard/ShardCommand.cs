@@ -19,7 +19,8 @@ static class ShardCommand
                 new("SIZE", s => Units.Bytes(s.Bytes), Right: true),
                 new("CHUNKS", s => s.Leaves.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("EPOCH", s => EpochOf(s), Right: true),
-                new("MEMBERS", s => s.Members.Count.ToString(CultureInfo.InvariantCulture), Right: true),
+                new("MEMBERS", s => s.Unreachable is [] ? $"{s.Members.Count}"
+                    : $"{s.Members.Count - s.Unreachable.Count} of {s.Members.Count}", Right: true),
                 new("COVERAGE", s => s.Coverage),
                 new("COMMITTED", s => s.CommittedFrame == 0 ? "-" : $"frame {s.CommittedFrame}",
                     Short: s => s.CommittedFrame == 0 ? "-" : $"{s.CommittedFrame}"),

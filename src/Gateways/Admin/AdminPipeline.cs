@@ -45,7 +45,9 @@ sealed class AdminPipeline(
     /// <summary>The whole pipeline, for a server without the routing middleware. Its only path parameter is a
     /// final <c>{id}</c>.</summary>
     /// <param name="rest">Handles the requests that match no route.</param>
-    public RequestDelegate Handler(IEnumerable<AdminHandler> handlers, RequestDelegate rest)
+    /// <param name="page">Handles those of them outside <c>/api</c>, without authentication.</param>
+    public RequestDelegate Handler(
+        IEnumerable<AdminHandler> handlers, RequestDelegate rest, RequestDelegate? page = null)
     {
         var endpoints = handlers.ToDictionary(
             static one => (one.Route.Method, one.Route.Path), static one => new Endpoint(one.Handle, new(one), null));
@@ -56,6 +58,8 @@ sealed class AdminPipeline(
             if (!endpoints.TryGetValue((http.Request.Method, path), out var endpoint)
                 && endpoints.TryGetValue((http.Request.Method, path[..last] + "{id}"), out endpoint))
                 http.Request.RouteValues["id"] = path[last..];
+            if (endpoint is null && page is not null && !http.Request.Path.StartsWithSegments("/api"))
+                endpoint = new(page, new(new AllowAnonymousAttribute()), null);
             http.SetEndpoint(endpoint);
             return CheckCallerAsync(http, endpoint?.RequestDelegate ?? rest);
         });
@@ -76,16 +80,23 @@ sealed class AdminPipeline(
             .. others,
             .. palettes.SelectMany(palette => palette.Handlers.Select(one => one with { Palette = palette.Name })),
             NodeRoutes.ListPalettes.Handle(_ => new ItemList<PaletteView>([.. palettes.Select(ViewOf)])),
-            SessionRoutes.Open.Handle(OpenSessionAsync),
-            SessionRoutes.Get.Handle(http => Guard.SessionAsync(http)),
-            SessionRoutes.Close.Handle(http => Guard.CloseSession(http)),
-            SessionRoutes.CreateLink.Handle(http => IssueTokenAsync(http, dashboardUrl)),
+            .. SessionHandlers(dashboardUrl, isHolder: false),
         ];
         foreach (var handler in handlers)
             app.MapMethods(handler.Route.Path, [handler.Route.Method], handler.Handle).WithMetadata(handler);
         // Commands tell a member from a holder by the routes that it lacks, whatever their token's scope.
         app.Map("/api/{**rest}", rest ?? NoRouteAsync).WithMetadata(AdminRight.ReadOrDeploy);
     }
+
+    /// <param name="dashboardUrl">Base URL for dashboard links.</param>
+    public AdminHandler[] SessionHandlers(string dashboardUrl, bool isHolder) =>
+    [
+        SessionRoutes.Open.Handle(OpenSessionAsync),
+        SessionRoutes.Get.Handle(
+            async http => await Guard.SessionAsync(http) with { IsHolder = isHolder ? true : null }),
+        SessionRoutes.Close.Handle(http => Guard.CloseSession(http)),
+        SessionRoutes.CreateLink.Handle(http => IssueTokenAsync(http, dashboardUrl)),
+    ];
 
     PaletteView ViewOf(ICommandPalette palette) => new(palette.Name,
     [

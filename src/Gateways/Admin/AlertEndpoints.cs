@@ -68,12 +68,19 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
     async Task<NetworkEventsView> ListEventsAsync(HttpContext http)
     {
         var (subject, limit) = (http.OptionalText(AlertRoutes.Subject), (int)http.Number(AlertRoutes.Limit));
-        var table = (await ReadAsync(context)).Table;
-        return new([.. Wanted(NetworkEvents.NewestFirst(table)).Take(limit).Reverse().OrderBy(static one => one.Time)],
-            [.. Wanted(NetworkEvents.Incidents(table))]);
+        var rows = await ReadAsync(context);
+        var (open, now) = (NetworkEvents.Incidents(rows.Table), context.PolicyTime.GetUtcNow());
+        var (pending, recovering) = context.Actors.Survey is { } survey
+            ? IncidentTracker.Foresee(await survey.RunAsync(rows), open) : ([], []);
+        var newest = NetworkEvents.NewestFirst(rows.Table).Where(IsWanted).Take(limit).Select(NetworkEventView.Of);
+        return new([.. newest.Reverse().OrderBy(static one => one.Time)], [.. open.Where(IsWanted).Select(
+            one => NetworkEventView.Of(one) with { IsRecovering = recovering.Contains(one) ? true : null })])
+        {
+            Pending = [.. pending.Where(IsWanted).Select(
+                one => NetworkEventView.Of(one with { Time = now.ToUnixTimeMilliseconds() }))],
+        };
 
-        IEnumerable<NetworkEventView> Wanted(IEnumerable<NetworkEvent> events)
-            => events.Where(one => subject is null || one.Subject == subject).Select(NetworkEventView.Of);
+        bool IsWanted(NetworkEvent one) => subject is null || one.Subject == subject;
     }
 
     async Task<AlertChannelView> AddChannelAsync(HttpContext http)

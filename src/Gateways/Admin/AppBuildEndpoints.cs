@@ -19,8 +19,11 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     public IReadOnlyList<AdminHandler> Handlers =>
     [
         AppBuildRoutes.Latest.Handle(context, LatestAsync),
-        AppBuildRoutes.Drafts.Handle(context, static async (http, apps) => new DraftsView(
-            (await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted)).Drafts ?? [])),
+        AppBuildRoutes.Drafts.Handle(context, static async (http, apps) =>
+        {
+            var latest = await apps.Builds.CallAsync<BuildList>(BuildCalls.Latest(), http.RequestAborted);
+            return new DraftsView(latest.Drafts ?? [], latest.KeptData ?? []);
+        }),
         AppBuildRoutes.List.Handle(context, static async (http, apps)
             => ListOf(await apps.Builds.DescribeAsync(AppRequests.Name(http), http.RequestAborted))),
         AppBuildRoutes.Submit.Handle(context, SubmitAsync),
@@ -118,13 +121,15 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         var source = state.Source ?? new(AppRequests.Name(http), "");
         var previews = source.Previews is not { } settings ? null
             : settings with { Variables = settings.Variables.ToDictionary(static one => one.Key, static _ => "") };
+        var first = apps.Client.Directory.Find(source.App) is null ? source.FirstFlags : null;
         return new(
-            UrlOf(AppBuildRoutes.GitPath), source.Flags, source.Path,
+            UrlOf(AppBuildRoutes.GitPath), [.. source.Flags, .. first ?? []], source.Path,
             [.. source.Variables.Keys.Union(state.ListedForBuilds ?? [])],
             [.. source.Logins.Keys], source.Compose, source.Branch, source.Repository?.Url,
             source.Repository is null ? null : UrlOf(AppBuildRoutes.HookPath), source.Repository?.HookSecret,
             state.Problem, previews, state.Previews.ToDictionary(one => one.Preview!.Branch, one => one.App),
-            source.Preview?.Parent);
+            source.Preview?.Parent)
+        { IsStored = state.Source is not null };
 
         string? UrlOf(string path) => apps.OwnUrl is { } url ? url + path + source.App : null;
     }

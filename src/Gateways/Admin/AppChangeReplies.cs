@@ -72,6 +72,7 @@ sealed class AppChangeReplies(AdminContext context)
             progress = await ProgressAsync(apps, name, rollout, progress?.Step, cancel);
         while (progress.Step is not null);
         return progress.Result ?? throw new AdminException(
-            409, AdminErrors.Conflict, string.Join('\n', [progress.Error, .. progress.Output]));
+            409, AdminErrors.Conflict, string.Join('\n', ["The change has failed, and is not in effect.", progress.Error,
+                .. progress.Output]));
     }
 }

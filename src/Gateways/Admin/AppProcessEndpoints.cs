@@ -68,6 +68,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         var missing = await apps.ProcessDeployer
             .CheckAsync(http.Deployer(), manifest, PoolOf(http), http.RequestAborted);
         await new FileGuard(context, http).CheckDeployAsync(manifest, PoolOf(http));
+        await KeptDataGuard.CheckAsync(context, http, manifest);
         var pool = await FindPoolAsync(http, apps, manifest.Name, manifest.Process!);
         var support = pool.Pool is null && apps.Sandbox is { } sandbox
             ? await sandbox.SupportAsync(http.RequestAborted) : null;
@@ -119,6 +120,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         {
             var manifest = await NextAsync() is { Name: AppProcessRoutes.BuildPart } first
                 ? await ReadBuildAsync(http, apps, first.Content) : throw malformed;
+            await KeptDataGuard.CheckAsync(context, http, manifest);
             var options = new DeployOptions
             {
                 Pool = PoolOf(http),

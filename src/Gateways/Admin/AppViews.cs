@@ -11,12 +11,13 @@ static class AppViews
         => new(app.Name, app.Version, app.IsDisabled, manifest.Http.IsPublic, apps.UrlOf(app.Name),
             [.. members.Select(member => NodeOf(app, member))])
         {
+            Serial = app.Serial,
             IsRestored = app.IsRestored,
             Pool = app.Pool,
             Domains = app.Domains,
             HasPassword = app.PasswordHash is null ? null : true,
             Formation = manifest.Process is not null && apps.Client.Directory.Find(app.Name)?.Plan is { } plan
-                ? AppProcessViews.FormationOf(plan) : null,
+                ? AppProcessViews.FormationOf(plan, apps.Client) : null,
         };
 
     public static AppDetailView DetailOf(

@@ -37,7 +37,16 @@ sealed class ChainEndpoints(AdminContext context) : ICommandPalette
     {
         var round = context.Actors.Consensus.Ask<ChainRound>(GetRound.Instance, context.AskTimeout);
         var status = context.Actors.Consensus.Ask<ChainStatus>(GetChainStatus.Instance, context.AskTimeout);
-        return context.Views.Consensus.Of(await round, await status, context.Feed.Reorgs);
+        var view = context.Views.Consensus.Of(await round, await status, context.Feed.Reorgs);
+        var facts = context.Feed.Vitals.Facts;
+        return view.Votes is not { } votes ? view : view with
+        {
+            Votes = votes with
+            {
+                Silent = [.. votes.Silent.Union(facts.Unreachable)],
+                Reason = votes.Reason is "" ? HealthModel.IsolationOf(facts) ?? "" : votes.Reason,
+            },
+        };
     }
 
     static SupplyPointView PointOf(int day)

@@ -10,7 +10,11 @@ namespace QuilActors.Gateways.Admin;
 /// <param name="Leave">Asks the named machine to leave gracefully.</param>
 /// <param name="Drop">Removes an unresponsive machine.</param>
 public sealed record ClusterAccess(
-    Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop);
+    Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop)
+{
+    /// <inheritdoc cref="LostMachines"/>
+    internal Func<IReadOnlyList<Machine>> Lost { get; init; } = static () => [];
+}
 
 /// <summary>Routes for the node's cluster. Every machine serves them, standbys included.</summary>
 sealed class ClusterEndpoints(ClusterAccess? cluster) : ICommandPalette
@@ -19,7 +23,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster) : ICommandPalette
 
     public IReadOnlyList<AdminHandler> Handlers =>
     [
-        ClusterRoutes.List.Handle(_ => List()),
+        ClusterRoutes.List.Handle(List),
         ClusterRoutes.ListMoves.Handle(_ => new ItemList<MachineMove>([.. Cluster.Moves()])),
         ClusterRoutes.Leave.Handle(LeaveAsync) with { RequireFeature = () => _ = Cluster },
         ClusterRoutes.Down.Handle(DropAsync) with { RequireFeature = () => _ = Cluster },
@@ -29,15 +33,17 @@ sealed class ClusterEndpoints(ClusterAccess? cluster) : ICommandPalette
         409, AdminErrors.Conflict, "this node runs on one machine",
         "`quil init --machines` sets up a node on several machines");
 
-    ItemList<MachineView> List()
+    ItemList<MachineView> List(HttpContext http)
     {
         var state = Cluster.State();
-        return new ItemList<MachineView>([.. state.Machines.Select(one => new MachineView
+        var lost = (http.Flag(ClusterRoutes.WithLost) ? Cluster.Lost() : [])
+            .Select(static one => new MachineState(one, IsReachable: false)).ToList();
+        return new ItemList<MachineView>([.. state.Machines.Concat(lost).Select(one => new MachineView
         {
             Name = one.Machine.Name,
             Address = one.Machine.Address,
             Roles = [.. MachineSystem.RolesOf(one.Machine.Roles)],
-            State = !one.IsReachable ? "away" : state.Leader == one.Machine ? "leads"
+            State = lost.Contains(one) ? "lost" : !one.IsReachable ? "away" : state.Leader == one.Machine ? "leads"
                 : one.Machine.Roles.HasFlag(MachineRoles.Network) ? "stands-by" : "works",
             IsSelf = one.Machine.Address == state.Self,
             Epoch = one.Machine.Epoch,

@@ -39,11 +39,16 @@ sealed class HolderAdmin(
         .. new ValidatorEndpoints(validator, WalletAsync).Handlers,
     ];
 
-    public RequestDelegate Handler(string token, bool isOpenToOthers)
-        => new AdminPipeline(
-            new(token), false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance)
-            .Handler(Handlers, static _ => throw AdminException.NotFound(
-                "this node is a holder, not a member", "use `quil holder status`, or send the request to a member"));
+    /// <param name="page">Serves the dashboard's files.</param>
+    public RequestDelegate Handler(string token, bool isOpenToOthers, string dashboardUrl, RequestDelegate page)
+    {
+        var pipeline = new AdminPipeline(
+            new(token), false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance);
+        return pipeline.Handler([.. Handlers, .. pipeline.SessionHandlers(dashboardUrl, isHolder: true)],
+            static _ => throw AdminException.NotFound(
+                "this node is a holder, not a member", "use `quil holder status`, or send the request to a member"),
+            page);
+    }
 
     async Task<HolderProcessView> StatusAsync(bool? leave)
     {

@@ -69,7 +69,11 @@ sealed class HostEndpoints(AdminContext context) : ICommandPalette
             return new([]);
         var acceptor = await Asking.Ask<IHostAcceptor>(context.Actors.Files, new GetHostAcceptor(), Deadlines.Replica);
         var connected = (await acceptor.SurveyAsync()).ToLookup(static one => one.Key);
-        return new([.. hosts.Select(host => ViewOf(host, connected[host.Row.Key].FirstOrDefault()))]);
+        var apps = (context.Apps?.Client.Directory.All() ?? []).OrderBy(static app => app.Name, StringComparer.Ordinal)
+            .SelectMany(static app => app.Plan?.Members().Distinct() ?? [], static (app, machine) => (machine, app))
+            .ToLookup(static one => one.machine, static one => one.app.Name);
+        return new([.. hosts.Select(host
+            => ViewOf(host, connected[host.Row.Key].FirstOrDefault()) with { AppNames = [.. apps[host.Row.Key]] })]);
     }
 
     async Task DrainAsync(HttpContext http)

@@ -61,11 +61,17 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task<MembersView> AnswerAsync(object question)
-        => context.Views.MembersOf(await AskAsync(question)) with
+    {
+        var view = context.Views.MembersOf(await AskAsync(question));
+        var (self, heard) = (context.Feed.Status?.PeerId, context.Feed.HeardPeers());
+        return view with
         {
+            Items = [.. view.Items.Select(
+                one => one with { IsReachable = one.PeerId == self || heard.Contains(one.PeerId) })],
             Recoveries = [.. (context.Genesis?.Recoveries ?? []).Reverse()
                 .Select(static one => new RecoveryView(one.From, one.MemberKeys))],
         };
+    }
 
     async Task<MemberStanding> AskAsync(object question)
     {

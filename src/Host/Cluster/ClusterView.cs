@@ -8,6 +8,7 @@ public sealed class ClusterView
 {
     readonly Lock _gate = new();
     readonly MoveLog _moves = new();
+    readonly LostMachines _lost = new();
     ClusterState _now = ClusterState.Alone;
     TaskCompletionSource _changed = New();
 
@@ -54,13 +55,22 @@ public sealed class ClusterView
     public Task<ClusterState> WaitForOther(Machine? leader, CancellationToken cancel)
         => WaitFor(state => (state.Leader?.Address, state.Leader?.Epoch) != (leader?.Address, leader?.Epoch), cancel);
 
+    /// <inheritdoc cref="LostMachines"/>
+    internal IReadOnlyList<Machine> Lost()
+    {
+        lock (_gate)
+            return _lost.At(new Instant(DateTime.UtcNow.Ticks));
+    }
+
     internal void Tell(ClusterState state)
     {
         TaskCompletionSource told;
         lock (_gate)
         {
             _now = state;
-            _moves.OnState(state, new Instant(DateTime.UtcNow.Ticks));
+            var now = new Instant(DateTime.UtcNow.Ticks);
+            _moves.OnState(state, now);
+            _lost.OnState(state, now);
             told = _changed;
             _changed = New();
         }

@@ -102,7 +102,8 @@ public sealed class MachineCluster : IAsyncDisposable
 
     /// <summary>The cluster operations for the admin API.</summary>
     internal ClusterAccess Access => new(() => View.Now, View.Moves, machine => Ask(new AskToLeave(machine)),
-        machine => Ask(new Drop(machine)));
+        machine => Ask(new Drop(machine)))
+    { Lost = View.Lost };
 
     /// <summary>Completes when this machine is asked to leave, after which the process should exit.</summary>
     public Task Told => _told.Task;

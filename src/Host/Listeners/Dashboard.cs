@@ -30,7 +30,7 @@ static class Dashboard
     public static void Map(WebApplication app)
         => app.MapFallback("{**path}", (RequestDelegate)ServeAsync).AllowAnonymous();
 
-    static async Task ServeAsync(HttpContext http)
+    public static async Task ServeAsync(HttpContext http)
     {
         if (!HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method))
         {

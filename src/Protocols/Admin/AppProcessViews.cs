@@ -37,8 +37,9 @@ sealed record AppServiceView(
 /// <summary>One sandbox of a process app.</summary>
 /// <param name="Name">Its type and number, such as web.1.</param>
 /// <param name="Node">Absent while no member can take it.</param>
-/// <param name="State">pending, prepared, releasing, starting, ready, crashed, declined, stopping, stopped, or
-/// stranded if its host is lost and no other can take it.</param>
+/// <param name="State">pending, prepared, releasing, starting, ready, crashed, declined, stopping, stopped,
+/// unreachable if it was ready but this node does not hear its machine, or stranded if its host is lost and no other
+/// can take it.</param>
 /// <param name="Since">When the state last changed.</param>
 /// <param name="Problem">Its latest failure, or why no member can take it.</param>
 sealed record AppInstanceView(

@@ -10,6 +10,9 @@ namespace QuilActors.Protocols.Admin;
 sealed record AppView(
     string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<AppNodeView> Nodes)
 {
+    /// <summary>Tells it from a removed app of the same name.</summary>
+    public long Serial { get; init; }
+
     /// <summary>True while it is disabled only because its network was restored.</summary>
     public bool? IsRestored { get; init; }
 

@@ -50,7 +50,8 @@ public sealed record VotesView
     /// <summary>The quorum size.</summary>
     public int Needed { get; init; }
 
-    /// <summary>Names or addresses of those who did not vote on the last two checkpoints.</summary>
+    /// <summary>Names or addresses of those who did not vote on the last two checkpoints, or are
+    /// unreachable.</summary>
     public IReadOnlyList<string> Silent { get; init; } = [];
 
     /// <summary>Names or addresses of members that equivocated.</summary>

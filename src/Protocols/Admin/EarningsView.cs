@@ -67,6 +67,9 @@ public sealed record EarningEntryView
 {
     public ulong Frame { get; init; }
 
+    /// <summary>Of the frame. Its newest entry has its present state.</summary>
+    public Bytes32? Selector { get; init; }
+
     public Instant Timestamp { get; init; }
 
     /// <summary><c>accrued</c>, <c>confirmed</c> or <c>reverted</c>.</summary>

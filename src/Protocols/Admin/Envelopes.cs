@@ -72,6 +72,9 @@ public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster =
 {
     /// <summary>Of the admin token that has just opened it.</summary>
     public string? Scope { get; init; }
+
+    /// <summary>True at a standalone holder, which has other pages.</summary>
+    public bool? IsHolder { get; init; }
 }
 
 /// <summary>A single-use dashboard link: the response to <c>POST /api/v1/session/token</c>.</summary>

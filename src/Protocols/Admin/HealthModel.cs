@@ -48,14 +48,29 @@ static class HealthModel
         return status with
         {
             Health = new NodeHealth(issues),
+            Final = status.Final is { Reason: "" } final && IsolationOf(facts) is { } reason
+                ? final with { Reason = reason } : status.Final,
             Redundancy = new(facts.ActiveMembers, facts.ActiveMembers - facts.Unreachable.Count - facts.Uncounted),
             Degraded = [.. status.Degraded, .. broken.Select(static issue => $"{issue.Check}: {issue.Message}")],
         };
     }
 
+    /// <summary>A node in a minority gets no frames, so finality never looks late to it.</summary>
+    /// <returns>Null if it reaches a majority.</returns>
+    public static string? IsolationOf(HealthFacts facts)
+        => facts.ActiveMembers - facts.Unreachable.Count is var present and > 0 && present <= facts.ActiveMembers / 2
+            ? $"this node reaches only {present} of {facts.ActiveMembers} members: waiting for "
+                + string.Join(", ", facts.Unreachable)
+            : null;
+
     public static HealthIssue OlderRelease(IEnumerable<string> members) => Warning(Release,
         $"an older release runs on {string.Join(", ", members)}, and cannot work with this network",
         "upgrade all members to the same release");
+
+    public static HealthIssue LostMachine(string name) => new(Failover, IsFault: false,
+        $"the machine {name} did not answer, and was dropped from the cluster in the last hour",
+        "start it again, unless it is gone for good; see `quil cluster ls`")
+    { Subject = name };
 
     /// <summary>Whether visitors should go elsewhere. Apps still answer with a full disk, read-only storage, or a
     /// closed port that is not for HTTP, and all servers tend to have those faults at once.</summary>
@@ -85,7 +100,7 @@ static class HealthModel
                 "wait until it has caught up: `quil status -w`");
         else if (!IsCurrent(status) && !(status.ClockIsOff && status.PhaseReason == $"Clock: {status.Clock}"))
             yield return Fault(Chain, phase, SeePeers);
-        if (IsCurrent(status) && status.Final is { Reason.Length: > 0 } final)
+        if (IsCurrent(status) && status.Final is { Reason.Length: > 0 } final && final.Reason != IsolationOf(facts))
             yield return Warning(Finality, $"finality is delayed: {final.Reason}", "see `quil shard members`");
         if (facts.AppsProblem is { } problem)
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);

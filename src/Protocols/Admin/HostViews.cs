@@ -14,6 +14,9 @@ sealed record HostView(
     /// <summary>Each request to an app with data takes two such round trips.</summary>
     public const int FarMilliseconds = 20;
 
+    /// <summary>Those apps, sorted.</summary>
+    public IReadOnlyList<string>? AppNames { get; init; }
+
     /// <summary>What the host says.</summary>
     public string? Version { get; init; }
 

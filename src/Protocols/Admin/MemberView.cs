@@ -78,6 +78,9 @@ public sealed record MemberView
 
     /// <summary>Its key was revoked, or left out of a rotation. It has no access, whatever its state.</summary>
     public bool IsRevoked { get; init; }
+
+    /// <summary>Whether the answering node hears it now, as in its health.</summary>
+    public bool? IsReachable { get; init; }
 }
 
 /// <summary>Body of <c>POST /api/v1/members/admit</c>.</summary>

@@ -25,6 +25,9 @@ public sealed record ShardView
     /// <summary>Consensus addresses of the members that hold it.</summary>
     public IReadOnlyList<Bytes32> Members { get; init; } = [];
 
+    /// <summary>Those of them that the answering node does not hear now.</summary>
+    public IReadOnlyList<Bytes32> Unreachable { get => field ?? []; init; }
+
     /// <summary><c>healthy</c>, <c>warning</c> or <c>halt-risk</c>, by the number of reachable members.</summary>
     public string Coverage { get; init; } = "";
 

@@ -12,6 +12,9 @@ namespace QuilActors.Protocols.Alerts;
 /// <param name="Fix">The remedy; empty if none is needed.</param>
 sealed record NetworkEventView(Instant Time, string State, string Kind, string Subject, string Message, string Fix)
 {
+    /// <summary>For an open incident: its cause is gone, and it ends if that lasts two minutes.</summary>
+    public bool? IsRecovering { get; init; }
+
     public static NetworkEventView Of(NetworkEvent one) => new(Instant.FromUnixMilliseconds(one.Time),
         $"{one.State}".ToLowerInvariant(), one.Kind, one.Subject, one.Message, one.Fix);
 }
@@ -19,7 +22,11 @@ sealed record NetworkEventView(Instant Time, string State, string Kind, string S
 /// <summary>The newest events.</summary>
 /// <param name="Items">Oldest first.</param>
 /// <param name="Open">The incidents that have not ended.</param>
-sealed record NetworkEventsView(IReadOnlyList<NetworkEventView> Items, IReadOnlyList<NetworkEventView> Open);
+sealed record NetworkEventsView(IReadOnlyList<NetworkEventView> Items, IReadOnlyList<NetworkEventView> Open)
+{
+    /// <summary>The issues that the answering node finds now, and that become incidents if they last.</summary>
+    public IReadOnlyList<NetworkEventView> Pending { get => field ?? []; init; }
+}
 
 /// <summary>The body of a webhook's request.</summary>
 sealed record WebhookBody(string Id, string Network, string Text, IReadOnlyList<NetworkEventView> Events);

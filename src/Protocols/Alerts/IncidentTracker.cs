@@ -35,16 +35,8 @@ sealed class IncidentTracker
     /// <returns>The events to record. They are returned again until the open incidents reflect them.</returns>
     public NetworkEvent[] Observe(IReadOnlyList<SurveyedServer> servers, NetworkEvent[] open, TimeSpan now)
     {
-        var lost = servers.Where(static one => one is { IsReady: false, MayBeAway: false }).ToList();
-        var isExplained = lost.Count > 0 || open.Any(static one => one.Kind == NetworkEvent.Server);
-        // A server with a fault opens no further incident, but ends none either.
-        var lasting = lost.SelectMany(WarningsOf).Select(static one => one.Sanitized().Key);
-        var found = lost.Select(LossOf).Concat(servers.Where(static one => one.IsReady).SelectMany(WarningsOf))
-            .Concat(FindSilenced(lost, open))
-            .Where(one => !IsSuppressed(one)).Select(static one => one.Sanitized()).DistinctBy(KeyOf).ToList();
-        var gone = open.ExceptBy(found.Select(KeyOf).Concat(lasting), KeyOf)
-            .Where(static one => one.Kind != NetworkEvent.Repository)
-            .Where(one => !IsSuppressed(one) && !lost.Exists(server => server.Name == one.Subject)).ToList();
+        var lost = servers.Where(IsLost).ToList();
+        var (found, gone) = Compare(servers, open, FindSilenced(lost, open));
         Count(found, now);
         _absentSince = gone.ToDictionary(KeyOf, one => _absentSince.GetValueOrDefault(one.Key, now));
         return
@@ -54,10 +46,37 @@ sealed class IncidentTracker
                 .Select(static one => one with { State = EventState.Opened }),
         ];
 
-        bool IsSuppressed(NetworkEvent one) => isExplained && Consequences.Contains(one.Kind);
-
         TimeSpan DelayOf(NetworkEvent one)
             => lost.Exists(server => server.IsDrained && server.Name == one.Subject) ? DrainedOpenAfter : OpenAfter;
+    }
+
+    /// <summary>The changes that one survey begins: the issues that are no incidents yet, and the open incidents whose
+    /// cause is gone.</summary>
+    public static (NetworkEvent[] Pending, NetworkEvent[] Recovering) Foresee(
+        IReadOnlyList<SurveyedServer> servers, NetworkEvent[] open)
+    {
+        var (found, gone) = Compare(servers, open, silenced: []);
+        return ([.. found.ExceptBy(open.Select(KeyOf), KeyOf)], [.. gone]);
+    }
+
+    static bool IsLost(SurveyedServer server) => server is { IsReady: false, MayBeAway: false };
+
+    static (List<NetworkEvent> Found, List<NetworkEvent> Gone) Compare(
+        IReadOnlyList<SurveyedServer> servers, NetworkEvent[] open, IEnumerable<NetworkEvent> silenced)
+    {
+        var lost = servers.Where(IsLost).ToList();
+        var isExplained = lost.Count > 0 || open.Any(static one => one.Kind == NetworkEvent.Server);
+        // A server with a fault opens no further incident, but ends none either.
+        var lasting = lost.SelectMany(WarningsOf).Select(static one => one.Sanitized().Key);
+        var found = lost.Select(LossOf).Concat(servers.Where(static one => one.IsReady).SelectMany(WarningsOf))
+            .Concat(silenced)
+            .Where(one => !IsSuppressed(one)).Select(static one => one.Sanitized()).DistinctBy(KeyOf).ToList();
+        var gone = open.ExceptBy(found.Select(KeyOf).Concat(lasting), KeyOf)
+            .Where(static one => one.Kind != NetworkEvent.Repository)
+            .Where(one => !IsSuppressed(one) && !lost.Exists(server => server.Name == one.Subject)).ToList();
+        return (found, gone);
+
+        bool IsSuppressed(NetworkEvent one) => isExplained && Consequences.Contains(one.Kind);
     }
 
     void Count(List<NetworkEvent> found, TimeSpan now)

@@ -195,6 +195,10 @@ public sealed class Batch
         }
         return blobs;
     }
+
+    /// <summary>A summary without the ops' content, which may be secret.</summary>
+    public override string ToString()
+        => $"batch {Sequence} of {Author.ToShortString()}: {Ops.Count} ops, {Blobs.Count} blobs, {Length} bytes";
 }
 
 /// <summary>A shard of an application.</summary>

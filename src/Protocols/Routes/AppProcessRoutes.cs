@@ -28,7 +28,7 @@ static class AppProcessRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [Pool, AppRoutes.DiscardFiles],
+        Parameters = [Pool, AppRoutes.DiscardFiles, AppRoutes.AdoptData],
         RequestBytesMax = RequestBytesMax,
         RequiredFields = ["name", "process"],
         IsLongRunning = true,
@@ -40,7 +40,7 @@ static class AppProcessRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [AppRoutes.Detach, Pool, AppRoutes.DiscardFiles, AppRoutes.Project],
+        Parameters = [AppRoutes.Detach, Pool, AppRoutes.DiscardFiles, AppRoutes.AdoptData, AppRoutes.Project],
         Accepts = ["multipart/form-data"],
         IsLongRunning = true,
         Remark = "The first part, `build`, is the body of a check. An app with `site.folder` sends that folder next, "

@@ -21,6 +21,9 @@ static class AppRoutes
     public static readonly FlagParameter DiscardFiles = new(
         "discardFiles", "Required if the change discards files that a process app has outside its volumes.");
 
+    public static readonly FlagParameter AdoptData = new(
+        "adoptData", "Required if the app would get the database or volume that a removed app of its name has left.");
+
     public static readonly RouteParameter Project = new(
         "project", "A hash by which the client recognizes its project. The version keeps it.")
     { IsRepeated = true };

@@ -11,7 +11,7 @@ static class AppVariableRoutes
 
     public static readonly AdminRoute<VariablesView> List = new(
         "GET apps/{app}/variables", "List an app's variables, without their values", VariableViewJson.Default)
-    { Commands = "quil app variables", Parameters = [AppRoutes.App] };
+    { Commands = "quil app variables", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<VariableChange, AppChangeView> Change = new(
         "POST apps/{app}/variables", "Set or remove variables, also before an app's first deploy",

@@ -41,7 +41,8 @@ sealed record BuildView(
 
 /// <summary>The names that have builds, variables or settings, but no deployed app.</summary>
 /// <param name="Names">The first 100, sorted.</param>
-sealed record DraftsView(IReadOnlyList<string> Names);
+/// <param name="KeptData">The first 100 names under which a removed app has left a database or a volume.</param>
+sealed record DraftsView(IReadOnlyList<string> Names, IReadOnlyList<string> KeptData);
 
 /// <summary>A part of a build's log.</summary>
 /// <param name="Next">Absent after the last part of a finished build.</param>
@@ -56,7 +57,11 @@ sealed record SourceView(
     string? PushUrl, IReadOnlyList<string> Flags, string? Path, IReadOnlyList<string> Variables,
     IReadOnlyList<string> Logins, string? Compose, string? Branch, string? Repository, string? HookUrl,
     string? HookSecret, string? Problem, PreviewSettings? Previews, IReadOnlyDictionary<string, string> Branches,
-    string? PreviewOf);
+    string? PreviewOf)
+{
+    /// <summary>False if the name has no builds, variables or settings.</summary>
+    public bool IsStored { get; init; }
+}
 
 /// <summary>Secrets to add or replace.</summary>
 sealed record SecretsRequest(Dictionary<string, string> Values);

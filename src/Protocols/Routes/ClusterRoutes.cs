@@ -8,10 +8,14 @@ static class ClusterRoutes
 {
     static readonly AdminRight Change = AdminRight.AllowWrite("change its machines");
 
+    public static readonly FlagParameter WithLost = new(
+        "withLost", "Also lists, with the state `lost`, those that were dropped in the last hour for not answering.");
+
     public static readonly AdminRoute<ItemList<MachineView>> List = new(
         "GET cluster", "List the node's machines", AdminJson.Default)
     {
         Commands = "quil cluster ls",
+        Parameters = [WithLost],
         Remark = "All cluster routes respond with 409 if the node has no cluster.",
         Right = AdminRight.Read,
     };

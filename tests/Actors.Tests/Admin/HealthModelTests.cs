@@ -26,6 +26,13 @@ public sealed class HealthModelTests
         Expect(false, "chain", new() { IsOutsider = true }, Well with { Phase = NodePhase.Syncing });
     }
 
+    [Theory]
+    [InlineData("n3", "")]
+    [InlineData("n2 n3", "this node reaches only 1 of 3 members: waiting for n2, n3")]
+    public void A_node_in_a_minority_says_why_nothing_becomes_final(string absent, string reason)
+        => Assert.Equal(reason, HealthModel.Apply(Well with { Final = new(8, default, 0, "") },
+            new() { ActiveMembers = 3, Unreachable = absent.Split(' ') }).Final!.Reason);
+
     [Fact]
     public void Warnings_leave_a_node_ready()
     {

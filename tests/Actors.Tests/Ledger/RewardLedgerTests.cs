@@ -40,7 +40,8 @@ public sealed class RewardLedgerTests
             Assert.Equal(node.Status().Finality!.Final.Number, (ulong)final.Length);
             Assert.Equal(Sum(final, entry => entry.EmissionUnits), earnings.MintedUnits);
             var reverted = earnings.History.Where(entry => entry.State == FrameRewardEntry.Reverted).ToArray();
-            Assert.Equal(Sum(reverted, entry => entry.Units), earnings.RevertedUnits);
+            var gone = earnings.History.Reverse().DistinctBy(entry => entry.Selector).Where(entry => entry.IsReverted);
+            Assert.Equal(Sum(gone, entry => entry.Units), earnings.RevertedUnits);
             Assert.All(reverted, entry => Assert.Contains("left the chain", entry.Reason, StringComparison.Ordinal));
         }
         // Neither side had the votes: the one with the lighter branch lost.

@@ -38,7 +38,8 @@ public sealed class DatabaseToolTests(RunningNetwork network)
 
         await app.CommandAsync("rm", "--discard-files");
         Assert.Matches(@"history\s+unused", await network.MustAsync("app", "db", "ls"));
-        await app.DeployAsync();
+        Assert.Matches("a removed app has left a database.*--adopt-data", (await app.TryDeployAsync()).Error);
+        await network.MustAsync("app", "deploy", app.Folder, "--adopt-data");
         Assert.Equal("a b", await app.GetAsync());
         await app.CommandAsync("rm", "--discard-files");
         await app.CommandAsync("rm", "--with-data");

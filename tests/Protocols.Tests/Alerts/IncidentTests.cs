@@ -45,6 +45,17 @@ public sealed class IncidentTests
     }
 
     [Fact]
+    public void One_survey_shows_what_is_pending_and_what_recovers()
+    {
+        Assert.Equal("server/n2", IncidentTracker.Foresee([Up("n1", Quorum), Silent], []).Pending.Single().Key);
+        Run(65, Silent);
+
+        var lasting = IncidentTracker.Foresee([Silent], [.. _open]);
+        Assert.Empty(lasting.Pending.Concat(lasting.Recovering));
+        Assert.Equal(_open, IncidentTracker.Foresee([Up("n2")], [.. _open]).Recovering);
+    }
+
+    [Fact]
     public void A_crash_loop_adds_up() => Assert.Equal(
         ["", "", "Opened server/n2"], [Run(50, Silent), Run(10, Up("n2")), Run(50, Silent)]);
 

@@ -29,6 +29,21 @@ public sealed class MoveLogTests
         Assert.Equal(Enumerable.Range(901, MoveLog.MovesMax).Reverse(), log.Moves.Select(one => (int)one.Time.Ticks));
     }
 
+    [Fact]
+    public void A_machine_that_is_dropped_for_its_silence_is_lost_until_it_returns_or_for_an_hour()
+    {
+        var (lost, both, alone) = (new LostMachines(), StateOf("a1: b0:"), StateOf("a1:"));
+        var silent = both with { Machines = [both.Machines[0], both.Machines[1] with { IsReachable = false }] };
+
+        Assert.Equal(["", "", "", "", "b", "b", "", "", "b"],
+            ((ClusterState[])[both, alone, both, silent, alone, alone, both, silent, alone]).Select(state =>
+            {
+                lost.OnState(state, default);
+                return string.Concat(lost.At(default).Select(static one => one.Name));
+            }));
+        Assert.Empty(lost.At(new Instant(LostMachines.KeptFor.Ticks)));
+    }
+
     static ClusterState StateOf(string machines) => ClusterState.Of("a:1", machines.Split(' ').Select(static one
         => new MachineState(
             new() { Name = one[..1], Host = one[..1], Port = 1, Epoch = one[1] - '0', Shards = one[3..] }, true)));

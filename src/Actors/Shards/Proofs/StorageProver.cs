@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
@@ -15,18 +16,34 @@ sealed record ProveChunks(
 
 /// <summary>Answers the storage challenges of one shard. Chunks are read in sequence because each determines the next;
 /// the run that contains a chunk is read and hashed once.</summary>
-sealed class StorageProver : ReceiveActor
+sealed class StorageProver : ReceiveActor, IInspectable
 {
     readonly byte[] _run = new byte[ChunkLayout.RunBytes];
     readonly IBlobStore _store;
     readonly IActorRef _blobs;
+    long _proved, _missed;
+    string? _last;
 
     public StorageProver(IBlobStore store, IActorRef blobs)
     {
         _store = store;
         _blobs = blobs;
-        ReceiveAsync(Background.Handler<ProveChunks>(async message => message.ReplyTo.Tell(await ProveAsync(message))));
+        ReceiveAsync(Background.Handler<ProveChunks>(async message =>
+        {
+            var answer = await ProveAsync(message);
+            var failure = (answer as StorageMissing)?.Reason;
+            _ = failure is null ? _proved++ : _missed++;
+            _last = $"frame {message.Challenge.Frame}: {failure ?? "proved"}";
+            message.ReplyTo.Tell(answer);
+        }));
     }
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new SortedDictionary<string, object?>
+    {
+        ["challenges proved"] = _proved,
+        ["challenges missed"] = _missed,
+        ["last challenge"] = _last,
+    };
 
     public static Props Props(IBlobStore store, IActorRef blobs)
         => NodeProps.Of(() => new StorageProver(store, blobs));

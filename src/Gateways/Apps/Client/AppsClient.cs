@@ -69,6 +69,9 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
     /// <summary>For a key that the router has chosen. In doubt, it gets no more trust than a host.</summary>
     public bool IsHost(Bytes32 key) => _runtime?.MemberDirectory.Find(key) is null;
 
+    /// <summary>Whether this node does not hear the member or host now.</summary>
+    public bool IsUnreachable(Bytes32? key) => key is { } machine && _runtime?.Machines.IsConnected(machine) == false;
+
     /// <exception cref="Refusal">The node is stopping.</exception>
     public async Task<IHostAcceptor> HostsAsync()
         => await AskAsync(new GetHostAcceptor(), Timeout) as IHostAcceptor ?? throw Starting();

@@ -156,7 +156,8 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         {
             LimitBytes = limit,
             Paths = app?.Manifest.Process is { } process ? VolumeRules.KeptPathsOf(process) : [],
-            Files = head.Image.Files,
+            // The root is no file of the app.
+            Files = Math.Max(0, head.Image.Files - 1),
             Standby = standby is null ? null : await apps.NameOfAsync(standby.Member),
             IsStandbyReady = standby?.IsReady,
             Problem = WithShortHistory(

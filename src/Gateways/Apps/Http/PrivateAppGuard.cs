@@ -42,7 +42,7 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
         if (Authenticator.ClaimOf(request.Signed, request.Query) is not { Scope.Service: Service } claim)
         {
             throw AppHttpError.Denied($"the app is private: sign the request with SigV4 for the service {Service}, "
-                + "or set http.public = true in app.conf");
+                + "or make it public in the dashboard, or with http.public = true in app.conf");
         }
         var signer = await AuthorizeAsync(http, claim.AccessKeyId, app, request.Aborted);
         var declared = request.Signed.Headers.GetValueOrDefault(HashHeader)

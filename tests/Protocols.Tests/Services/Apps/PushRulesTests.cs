@@ -103,6 +103,30 @@ public sealed class PushRulesTests : BuildTest
     }
 
     [Fact]
+    public void A_change_of_other_flags_keeps_the_access_of_the_first_build()
+    {
+        Configure(new() { Flags = ["--private", "--outbound=none"] });
+        Configure(new() { Flags = ["--database", "--public"] });
+
+        Assert.Equal(["--outbound=none", "--public"], State().Source!.FirstFlags);
+    }
+
+    [Fact]
+    public void A_rollback_lifts_no_restriction_that_the_operator_has_chosen()
+    {
+        World.Ask(AppCalls.Deploy(Shop with { Http = new(true, [], []), Outbound = ["*"], WarmUp = "/old" })).Open();
+        World.Ask(AppCalls.Deploy(Shop with { Http = new(true, [], []), Outbound = ["*"] })).Open();
+        World.Ask(AppCalls.ChangeAccess("shop", new() { IsPublic = false, Outbound = ["none"] })).Open();
+
+        foreach (var warmUp in (string?[])[Shop.WarmUp, "/old"])
+        {
+            World.Ask(AppCalls.Rollback("shop")).Open();
+            Assert.Equal((warmUp, false), (Live().Manifest.WarmUp, Live().Manifest.Http.IsPublic));
+            Assert.Empty(Live().Manifest.Outbound);
+        }
+    }
+
+    [Fact]
     public void A_commit_is_skipped_while_its_inputs_are_those_of_the_live_version()
     {
         Configure(new() { Repository = Url });

@@ -132,6 +132,9 @@ sealed record BuildList(IReadOnlyList<BuildRow> Items)
 {
     /// <summary>From <see cref="BuildCalls.Latest"/>: the first names that have a source, but no app.</summary>
     public IReadOnlyList<string>? Drafts { get; init; }
+
+    /// <summary>Likewise, those that have a database or a volume.</summary>
+    public IReadOnlyList<string>? KeptData { get; init; }
 }
 
 /// <param name="Next">The position in the log after the text.</param>

@@ -85,12 +85,15 @@ sealed class BuildService(TableTransaction tx, Input input)
             .OfType<BuildRow>().OrderByDescending(static one => one.Id).Take(LatestMax),
     ])
     {
-        Drafts =
-        [
-            .. tx.Rows.Under(AppSource.Prefix).Select(static row => row.Key[AppSource.Prefix.Length..])
-                .Where(name => tx.Rows[AppRows.Prefix + name] is null).Take(DraftsMax),
-        ],
+        Drafts = WithoutApp(AppSource.Prefix),
+        KeptData = WithoutApp(DatabaseRows.Prefix),
     };
+
+    List<string> WithoutApp(string prefix) =>
+    [
+        .. tx.Rows.Under(prefix).Select(row => row.Key[prefix.Length..])
+            .Where(name => tx.Rows[AppRows.Prefix + name] is null).Take(DraftsMax),
+    ];
 
     SourceState Configure()
     {

@@ -28,7 +28,9 @@ static class SourceEditor
         var source = old with
         {
             Flags = change.Flags?.Where(BuildFlags.IsLasting).ToList() ?? old.Flags,
-            FirstFlags = change.Flags is null ? old.FirstFlags : first?.ToList() is [_, ..] given ? given : null,
+            // A change that does not name the access must not open the app.
+            FirstFlags = change.Flags is null ? old.FirstFlags
+                : first is not null && BuildFlags.Merge(old.FirstFlags ?? [], [.. first]) is [_, ..] all ? all : null,
             Path = Changed(old.Path, change.Path),
             Branch = Changed(old.Branch, change.Branch),
             Variables = Merged(old.Variables, change.Variables, ManifestRules.IsIdentifier),

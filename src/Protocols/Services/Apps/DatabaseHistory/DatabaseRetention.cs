@@ -120,7 +120,7 @@ static class DatabaseRetention
         {
             return
             [
-                $"its {kind} is kept for the next app of this name that is deployed with --{kind}; "
+                $"its {kind} is kept for the next app of this name that is deployed with --{kind} and --adopt-data; "
                     + $"`quil app rm {app} --with-data` deletes it",
             ];
         }

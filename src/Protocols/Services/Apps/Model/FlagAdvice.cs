@@ -39,7 +39,8 @@ sealed record FlagAdvice(DeployCaller Caller, string App)
             (DeployCaller.Form, _) when FieldOf(name) is not null => $"{value ?? "a value"} in {Name(name)}",
             (DeployCaller.Form, _) => $"{(value is null ? bare : $"{bare}={value}")} in the field Flags",
             (_, BuildFlags.Public or BuildFlags.Private or BuildFlags.Outbound) => Quil($"access {App} {typed}"),
-            (_, BuildFlags.Force or BuildFlags.DiscardFiles or "--pull") => Quil($"builds repeat {App} {typed}"),
+            (_, BuildFlags.Force or BuildFlags.DiscardFiles or BuildFlags.AdoptData or "--pull")
+                => Quil($"builds repeat {App} {typed}"),
             (_, BuildFlags.DryRun or BuildFlags.Reset) => Quil($"deploy --remote {typed}"),
             _ => Quil($"source {App} --flag {option}"),
         };

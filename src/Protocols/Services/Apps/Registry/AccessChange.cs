@@ -12,10 +12,26 @@ sealed record AccessChange
     /// entry <c>default</c> ends that.</summary>
     public IReadOnlyList<string>? Outbound { get; init; }
 
-    /// <summary>Access belongs to a version, so a rollback can undo a choice.</summary>
+    /// <summary>What keeps a rollback from lifting a restriction that the operator has chosen.</summary>
+    /// <param name="isCopy">Whether the live version comes from a change of access.</param>
+    /// <returns>Null if the earlier version lifts none.</returns>
+    public static AccessChange? ForRollback(AppManifest live, bool isCopy, AppManifest earlier)
+    {
+        var isPrivate = !live.Http.IsPublic && (isCopy || (live.Process?.PublicFlag ?? live.Site?.PublicFlag) == false);
+        var widens = live.OutboundFlag is { } chosen && !chosen.Contains(OutboundOrigin.Any.Host)
+            && earlier.Outbound.Except(chosen).Any();
+        var change = new AccessChange
+        {
+            IsPublic = isPrivate && earlier.Http.IsPublic ? false : null,
+            Outbound = widens ? [.. live.OutboundFlag!.DefaultIfEmpty(OutboundChoice.None)] : null,
+        };
+        return change is { IsPublic: null, Outbound: null } ? null : change;
+    }
+
+    /// <summary>Apart from those restrictions, access belongs to a version.</summary>
     public static IEnumerable<string> NotesOnRollback(AppManifest live, AppManifest earlier)
     {
-        if (live.Process?.PublicFlag is not null && live.Http.IsPublic != earlier.Http.IsPublic)
+        if (live.Http.IsPublic != earlier.Http.IsPublic)
             yield return $"that version is {(earlier.Http.IsPublic ? "public" : "private")}, unlike the one before";
         if (live.OutboundFlag?.SequenceEqual(earlier.Outbound) == false)
             yield return $"that version has other outbound access: {OutboundChoice.Describe(earlier.Outbound)}";

@@ -25,6 +25,8 @@ static class AppDomains
     public static AppRow AddDomain(TableTransaction tx, AppRow app, string domain)
     {
         ManifestRules.CheckHost("a domain", domain);
+        if (!domain.Contains('.'))
+            throw Input.Wrong($"the domain '{domain}'", $"a full name, such as {domain}.example.org");
         RequireFree(tx, app, domain);
         RequireFree(tx, app, domain, VersionSwitch.HostPrefix);
         tx.Put(DomainPrefix + domain, app.Name);

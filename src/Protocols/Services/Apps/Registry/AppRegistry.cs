@@ -175,28 +175,34 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var change = RegistryJson.From<AccessChange>(input.Object("Change"));
         AppCopies.RequireOwnAccess(tx, app, change);
         var manifest = change.ApplyTo(AppRows.WholeManifest(tx, app));
+        var update = ActivateCopy(app, AppRows.Version(tx, app.Serial, app.Version), manifest, app.Version);
+        return update with { Notes = [.. update.Notes, .. change.NotesOn(manifest)] };
+    }
+
+    /// <param name="manifest">That of the origin, with other access.</param>
+    /// <param name="previous">Where a rollback of the copy leads.</param>
+    AppUpdate ActivateCopy(AppRow app, AppVersionRow origin, AppManifest manifest, int previous)
+    {
         ManifestRules.Check(manifest);
         VersionRetention.RequireRoom(tx, app);
-        var live = AppRows.Version(tx, app.Serial, app.Version);
-        var version = live with
+        var version = origin with
         {
             Number = app.LastVersion + 1,
             ManifestId = tx.NextNumber(),
             Created = tx.Now,
             DeployedBy = tx.User,
-            Previous = app.Version,
+            Previous = previous,
             Retired = 0,
             Lease = null,
-            VariablesRead = live.VariablesRead ?? live.ManifestId,
-            Origin = live.Origin is { } origin ? origin with { Caller = tx.User } : null,
-            CopyOf = live.CopyOf ?? live.Number,
+            VariablesRead = origin.VariablesRead ?? origin.ManifestId,
+            Origin = origin.Origin is { } source ? source with { Caller = tx.User } : null,
+            CopyOf = origin.CopyOf ?? origin.Number,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
         var rollouts = new ProcessRollouts(tx, app.Serial);
         // Until a version has started, its release command is still due.
-        var update = rollouts.Activate(
+        return rollouts.Activate(
             app with { LastVersion = version.Number }, version, manifest, new(), app.Pool, rollouts.Plan.Live is null);
-        return update with { Notes = [.. update.Notes, .. change.NotesOn(manifest)] };
     }
 
     AppManifest WithGrants(AppRow? old, AppManifest manifest, bool isByToken)
@@ -245,9 +251,21 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var number = Version ?? VersionRetention.RollbackTarget(app, AppRows.Versions(tx, app.Serial));
         var (version, manifest) = (AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
         AppCopies.RequireConfined(tx, manifest);
-        var notes = AccessChange.NotesOnRollback(AppRows.Manifest(tx, app), manifest).ToList();
-        var update = new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null, app.Pool);
-        return update with { Notes = [.. update.Notes, .. notes] };
+        var (live, isCopy) = (AppRows.Manifest(tx, app), AppRows.Version(tx, app.Serial, app.Version).CopyOf > 0);
+        var kept = tx.Level < ChainLevel.Integrity ? null : AccessChange.ForRollback(live, isCopy, manifest);
+        var update = kept is null
+            ? new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null, app.Pool)
+            : ActivateCopy(app, version, kept.ApplyTo(AppRows.WholeManifest(tx, app with { Version = number })),
+                version.Previous);
+        string[] copy = kept is null ? [] :
+        [
+            $"version {update.App.Version} is version {number} with the restricted access that you have chosen; "
+                + $"`quil app access {app.Name}` changes it",
+        ];
+        return update with
+        {
+            Notes = [.. update.Notes, .. copy, .. AccessChange.NotesOnRollback(live, update.Manifest)],
+        };
     }
 
     JsonObject SetSecret(AppRow app)

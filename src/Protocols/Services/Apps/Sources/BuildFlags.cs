@@ -9,11 +9,11 @@ static class BuildFlags
     public const string DryRun = "--dry-run", Public = "--public", Private = "--private", Image = "--image";
     public const string Reset = "--reset-flags", NoBuild = "--no-build", Force = "--force", File = "--file";
     public const string Outbound = "--outbound", Build = "--build", Context = "--context", Pool = "--pool";
-    public const string DiscardFiles = "--discard-files";
+    public const string DiscardFiles = "--discard-files", AdoptData = "--adopt-data";
     const int CountMax = 32, CharsMax = 300;
 
     /// <summary>These are not kept with the source. Repeating one could undo a later decision.</summary>
-    static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", Force, Reset, DiscardFiles];
+    static readonly string[] ForOneBuild = [Public, Private, DryRun, "--pull", Force, Reset, DiscardFiles, AdoptData];
 
     static readonly string[] Switches = [.. ForOneBuild, "--database", NoBuild];
     static readonly string[] WithValue =
