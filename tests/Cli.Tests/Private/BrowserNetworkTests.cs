@@ -1,3 +1,7 @@
+using System.Diagnostics;
+using System.Text.Json;
+using QuilActors.Cli.Tests.Apps;
+using QuilActors.Cli.Tests.Reference;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Client.Private;
 using QuilActors.Host.Tests.Ui;
@@ -99,6 +103,31 @@ public sealed class BrowserNetworkTests(RunningNetwork network)
             const failure = await PrivateClient.open({{arguments}}).catch(error => error.code);
             return [...answers, failure, await PrivateClient.exists('evicted')];
             """));
+    }
+
+    [ChromiumFact]
+    [Trait("speed", "slow")]
+    public async Task The_sample_list_survives_a_cut_an_outage_and_an_inviter_who_tries_her_link()
+    {
+        var (sample, package) = (Checkout.PathOf("samples/private-list"), ScriptClientTests.Package);
+        await network.MustAsync("private", "enable", "lists", "--quota", "100MiB", "--open");
+        await using var app = new TestApp(network, "lists").Configure("site.folder = public");
+        foreach (var file in (string[])["main.ts", "public/index.html", "public/style.css"])
+            app.Write(file, await File.ReadAllTextAsync(Path.Combine(sample, file)));
+        await Tool.RunAsync(new ProcessStartInfo(Path.Combine(package, "node_modules/.bin/esbuild"),
+        [
+            "main.ts", "--bundle", "--format=esm", "--loader:.wasm=file", "--public-path=/dist", "--outdir=public/dist",
+            $"--alias:@quilactors/private={package}/src/browser.ts",
+        ])
+        { WorkingDirectory = app.Folder, Environment = { ["NODE_PATH"] = $"{package}/node_modules" } });
+        await app.DeployAsync();
+        var shown = JsonElement.Parse(await network.MustAsync("app", "show", app.Name, "-o", "json"));
+
+        await Tool.RunAsync(new ProcessStartInfo("node",
+        [
+            ChromiumFactAttribute.ScriptOf("private-list"), ChromiumFactAttribute.Playwright,
+            ChromiumFactAttribute.Browser!, shown.GetProperty("app").GetProperty("url").GetString()!,
+        ]), 4 * Hang.Limit);
     }
 
     static ScriptRunner Browser() => new("browser.mjs",

@@ -22,7 +22,7 @@ public class DashboardTests
         running.Node.Files.Answer(new CompleteUpload(begun.UploadId, new byte[16], 0));
         var result = await DriveAsync(running);
         Assert.Empty(result.GetProperty("errors").EnumerateArray().Select(error => error.GetString()));
-        Assert.Contains("`quil dashboard`", result.GetProperty("closed").GetString(), StringComparison.Ordinal);
+        Assert.Contains("that quil dashboard prints", result.GetProperty("closed").GetString(), StringComparison.Ordinal);
         Assert.Equal("2", result.GetProperty("before").GetString());
         Assert.Equal("3", result.GetProperty("after").GetString());
         Assert.Equal(Key, result.GetProperty("key").GetString());
@@ -36,9 +36,9 @@ public class DashboardTests
         Assert.Equal("per second", result.GetProperty("sorted").GetString());
         Assert.StartsWith("/user/", result.GetProperty("busiest").GetString(), StringComparison.Ordinal);
         Assert.StartsWith("Unhandled/user/net", result.GetProperty("letter").GetString(), StringComparison.Ordinal);
-        Assert.Equal("really stop?", result.GetProperty("armed").GetString());
+        Assert.Contains("only a restart", result.GetProperty("stopping").GetString(), StringComparison.Ordinal);
         Assert.InRange(result.GetProperty("actors").GetInt32(), 7, 100);
-        Assert.Equal(18, result.GetProperty("linksBefore").GetInt32());
+        Assert.Equal(0, result.GetProperty("linksBefore").GetInt32());
         Assert.Equal("n1", result.GetProperty("nameOfBusy").GetString());
         AssertChain(result);
         Assert.Equal(
@@ -70,12 +70,12 @@ public class DashboardTests
         Assert.Contains("accrued0.0333", result.GetProperty("payment").GetString(), StringComparison.Ordinal);
         Assert.Equal(
         [
-            "member | 8 | next | 5", "silent or replaced | 40 | – | 5", "wants to join Admit | – | – | 0",
+            "member | 8 | next | 5", "silent or replaced, unreachable | 40 | – | 5", "wants to join, unreachable Admit | – | – | 0",
         ], Texts("members"));
         Assert.Equal("shard 3: healthy, 20.0 MiB, 40 atoms, 3 holders, 1 lags", result.GetProperty("tile").GetString());
         Assert.Contains("20.0 MiB in 20\u00a0480 chunks",
             result.GetProperty("shard").GetString(), StringComparison.Ordinal);
-        Assert.Equal("Really leave?", result.GetProperty("reallyLeave").GetString());
+        Assert.Contains("stops serving data", result.GetProperty("leaving").GetString(), StringComparison.Ordinal);
         Assert.StartsWith("Assumed: 64 GiB", result.GetProperty("assumed").GetString(), StringComparison.Ordinal);
     }
 

@@ -8,7 +8,7 @@ const [address, pictures] = process.argv.slice(4);
 
 await withBrowser(async newPage => {
   const page = await newPage({ viewport: { width: 1280, height: 900 }, colorScheme: "dark" });
-  const { errors, card, see, dialog, press, follow, tab, act, look, deploy, head } = stepsOf(page, pictures);
+  const { errors, card, see, dialog, press, follow, tab, act, look, deploy, head, open } = stepsOf(page, pictures);
 
   await page.goto(address);
   await see("Apps", / up$/);
@@ -59,10 +59,6 @@ await withBrowser(async newPage => {
     await page.route(new RegExp(`/api/v1/apps/${app}`), route => held.then(() => route.continue()));
     return release;
   };
-  const open = path => page.evaluate(to => {
-    history.pushState(null, "", to);
-    dispatchEvent(new PopStateEvent("popstate"));
-  }, path);
   await tab("Variables");
   await press("Add variables");
   const [releaseShop, releaseSite] = [await heldAt("page-shop"), await heldAt("page-site")];
@@ -78,7 +74,7 @@ await withBrowser(async newPage => {
   await page.goBack();
   await see("Variables", "API_KEY");
 
-  for (const [path, text] of [["/apps?app=absent", "Nothing is deployed"], ["/apps?app=../members", "No app can"]]) {
+  for (const [path, text] of [["/apps/absent", "There is no app named absent"], ["/apps/a_b", "No app can"]]) {
     await open(path);
     await see(page.locator("main"), text);
     assert.doesNotMatch(await page.innerText("main"), /page-s/);

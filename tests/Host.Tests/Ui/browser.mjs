@@ -3,10 +3,10 @@
 import { createRequire } from "node:module";
 
 /** As long as the tests wait for a node: on a busy machine the browser alone needs a minute to begin. */
-const patience = 180_000;
+const patience = Number(process.env.QUIL_BROWSER_PATIENCE ?? 180_000);
 
-/** Runs `script` with a function that gives a page of a new browser profile. Where it fails, standard error has what
- * each page said and which of its requests were refused, lost or are still out. */
+/** Runs `script` with a function that gives a page of a new browser profile, or of `context`. Where it fails,
+ * standard error has what each page said and which of its requests were refused, lost or are still out. */
 export async function withBrowser(script) {
   const [playwrightPath, executablePath] = process.argv.slice(2);
   const { chromium } = createRequire(import.meta.url)(playwrightPath);
@@ -14,15 +14,16 @@ export async function withBrowser(script) {
   const pages = [];
   try {
     await script(async options => {
-      const page = await browser.newPage(options);
+      const page = await (options?.context ?? await browser.newContext(options)).newPage();
       page.setDefaultTimeout(patience);
       pages.push({ page, troubles: troublesOf(page) });
       return page;
     });
   } catch (error) {
     for (const [number, { page, troubles }] of pages.entries()) {
-      const note = await page.textContent(".note", { timeout: 5000 }).catch(() => "nothing: it has not loaded");
-      process.stderr.write([`page ${number + 1} says: ${note}`, ...troubles.values(), ""].join("\n"));
+      const note = await page.innerText("#app", { timeout: 5000 }).catch(() => "nothing: it has not loaded");
+      process.stderr.write(
+        [`page ${number + 1} says: ${note.replace(/\s+/g, " ").slice(0, 1500)}`, ...troubles.values(), ""].join("\n"));
     }
     throw error;
   } finally {

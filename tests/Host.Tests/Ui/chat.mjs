@@ -14,7 +14,7 @@ async function open(page, address) {
   return page;
 }
 
-const choose = (page, name) => page.click(`.with button:has(b:text-is('${name}'))`);
+const choose = (page, name) => page.click(`.with a:has(b:text-is('${name}'))`);
 const heard = (page, text) => page.locator(".lines .received").getByText(text, { exact: true }).waitFor();
 
 async function say(page, text) {
@@ -44,15 +44,23 @@ await withBrowser(async newPage => {
   await n1.waitForSelector(".fault:has-text('TooLarge')");
   assert.equal(await n1.inputValue(".talk textarea"), long);
 
+  // A message whose answer is lost may have been delivered, so it must not return to the draft.
+  await n1.route("**/chat/send", route => route.fetch().then(() => route.abort()), { times: 1 });
+  await say(n1, "Only once.");
+  await heard(n2, "Only once.");
+  await n1.waitForSelector(".fault:has-text('may have been done')");
+  assert.equal(await n1.inputValue(".talk textarea"), "");
+
   await n1.click("text=New group");
-  await n1.fill(".rooms input[placeholder=Name]", "garden");
-  await n1.check(".invited label:has-text('n2') input");
+  await n1.getByLabel("Name", { exact: true }).fill("garden");
+  await n1.getByLabel("Invite n2").check();
   await n1.click("text=Create group");
-  await n1.waitForSelector(".talk h3:text-is('garden')");
+  await n1.waitForSelector(".talk h2:text-is('garden')");
   await say(n1, "Who waters the tomatoes this week?");
   await choose(n2, "garden");
   await heard(n2, "Who waters the tomatoes this week?");
   await n1.click("text=Add n3");
+  await n1.click("dialog button[type=submit]");
   await n2.waitForSelector(".notice:has-text('n3 is a member now')");
   await say(n2, "I do.");
   await heard(n1, "I do.");

@@ -23,7 +23,7 @@ await withBrowser(async newPage => {
   const [main, plan] = [page.locator("main"), page.locator(".plan:visible")];
   const openList = () => page.locator("nav a[href='/apps']").press("Enter");
 
-  await page.goto(`${address}/apps?app=${app}`);
+  await page.goto(`${address}/apps/${app}`);
   await fill({ "admin token": "wrong" }, main);
   await see("Sign in", "invalid");
   await look("sign-in");
@@ -106,6 +106,7 @@ await withBrowser(async newPage => {
   await tab("Data");
   const now = new Date().toISOString().slice(0, 19).replace(/:00$/, "");
   await act("Restore", { "Local time": now, "Type the app's name": app });
+  await page.reload();
   await see(main, "Undo the restore");
   await look("restored");
 

@@ -150,8 +150,5 @@ await withBrowser(async newPage => {
   await act("Remove: The app", { "Delete its data too": true, "Type the app's name": app });
   await page.waitForURL("**/apps");
   await page.goBack();
-  await see(head, "Not deployed yet");
-  assert.equal(await page.getByRole("heading", { level: 1 }).textContent(), app);
-  await tab("Overview");
-  await see(main, "Nothing is deployed under this name");
+  await see(main, `There is no app named ${app}`);
 });

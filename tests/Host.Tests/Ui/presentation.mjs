@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 const open = (page, name) => page.click(`nav a[href='/${name}']`);
 const see = (page, text) => page.locator(".page").getByText(text).filter({ visible: true }).first().waitFor();
-const isData = url => /^\/api\/v1\/(?!session|events)/.test(url.pathname);
+const isData = url => /^\/api\/v1\/(?!session|events|status)/.test(url.pathname);
 
 export async function checkPresentation(page) {
   await checkLoadingAndFailure(page);
@@ -12,6 +12,7 @@ export async function checkPresentation(page) {
   await checkStorage(page);
   await checkOverview(page);
   await checkMarket(page);
+  await checkHosts(page);
   await checkMenu(page);
   await checkFormats(page);
 }
@@ -24,7 +25,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "node", "apps", "storage", "market", "machines", "events", "members"]) {
+    "node", "apps", "storage", "market", "machines", "events", "hosts", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);
@@ -35,7 +36,6 @@ async function checkLoadingAndFailure(page) {
   }
   hold();
   await page.click(".page-error button");
-  await page.waitForSelector(".page-loading");
   respond("still down");
   await see(page, "still down");
   await page.unroute(isData);
@@ -43,13 +43,15 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".page[data-state=ready]");
   assert.doesNotMatch(await page.innerText(".page"), /Loading…|Not available|down/);
   await page.route("**/members/admit", route => route.fulfill({ status: 409, json: { error: { message: "denied" } } }));
-  await page.click("button[data-path=admit]");
-  await see(page, "denied");
+  await page.getByRole("button", { name: /^Admit/ }).click();
+  await page.click("dialog button[type=submit]");
+  await page.getByRole("dialog").getByText("denied").waitFor();
+  await page.keyboard.press("Escape");
 }
 
 async function checkEmpty(page) {
   const lists = /\/api\/v1\/(mesh|chat|shards|apps|builds|drafts|jobs|earnings\/.*)$/;
-  await page.route(lists, route => route.fulfill({ json: { items: [], names: [] } }));
+  await page.route(lists, route => route.fulfill({ json: { items: [], names: [], keptData: [] } }));
   await patch(page, "earnings", { nowUnits: "0" });
   await page.evaluate(() => {
     const { fillText } = CanvasRenderingContext2D.prototype;
@@ -115,6 +117,7 @@ async function checkOverview(page) {
   const issue = { check: "quorum", isFault: true, message: "<b>no</b> majority", fix: "start n2" };
   await patch(page, "status", { health: { ready: false, issues: [issue] } });
   await page.route("**/api/v1/apps", () => undefined);
+  await open(page, "members");
   await expect("Unavailable", "<b>no</b> majority", "start n2");
 }
 
@@ -138,6 +141,14 @@ async function checkMarket(page) {
     await see(page, text);
 }
 
+async function checkHosts(page) {
+  const host = { name: "h1", pool: "web", isConnected: false, isLost: true, apps: 1, appNames: ["shop"] };
+  await page.route("**/api/v1/hosts", route => route.fulfill({ json: { items: [host] } }));
+  await open(page, "hosts");
+  await see(page, "down");
+  assert.equal(await page.getByRole("link", { name: "shop" }).getAttribute("href"), "/apps/shop");
+}
+
 async function checkMenu(page) {
   for (const width of [1280, 390]) {
     await page.setViewportSize({ width, height: 800 });
@@ -153,7 +164,8 @@ async function checkFormats(page) {
     frame: 123456789012, timestamp: "2026-01-31T20:05:09.000Z", state: "confirmed", units: "9876543127999999999",
     score: "0", scoreTotal: "0", proofsAccepted: 1,
   };
-  await patch(page, "earnings/history*", { items: [payment] });
+  const twice = ["accrued", "reverted", "accrued", "reverted"].map(state => ({ ...payment, state, selector: "a" }));
+  await patch(page, "earnings/history*", { items: twice });
   await patch(page, "token", { warning: "this node is 407 frames behind" });
   await open(page, "earnings");
   await see(page, "407 frames behind");

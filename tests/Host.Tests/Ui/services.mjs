@@ -8,13 +8,20 @@ await withBrowser(async newPage => {
   const page = await newPage({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
   const errors = [];
   page.on("pageerror", error => errors.push(String(error)));
-  const press = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
+  const press = (name, within = page.locator("main")) =>
+    within.getByRole("button", { name: new RegExp(`^${name}(:|$)`) }).click();
+  const dialog = page.getByRole("dialog");
+  const shown = async () => {
+    const text = await dialog.locator("pre").textContent();
+    await page.keyboard.press("Escape");
+    return text;
+  };
   const row = text => page.locator("tr", { hasText: text }).first();
   const submit = async values => {
     for (const [label, value] of Object.entries(values))
-      await page.getByLabel(label).fill(value);
-    await page.click("button[type=submit]");
-    await page.waitForSelector("form", { state: "detached" });
+      await dialog.getByLabel(new RegExp(`^${label}`)).fill(value);
+    await page.click("dialog button[type=submit]");
+    await page.waitForSelector("dialog form", { state: "detached" });
   };
   await page.goto(address);
   await page.waitForSelector(".pill:not(:empty)");
@@ -25,27 +32,28 @@ await withBrowser(async newPage => {
   await press("send", row("browser.fifo"));
   await submit({ message: markup });
   await press("peek", row("browser.fifo"));
-  assert.equal(await page.textContent("pre"), markup);
+  assert.equal(await shown(), markup);
   await press("receive", row("browser.fifo"));
   await submit({});
-  assert.equal(await page.textContent("pre"), markup);
+  assert.equal(await shown(), markup);
   const keys = page.locator("section", { has: page.getByRole("heading", { name: /^keys$/i }) });
   await press("new key", keys);
   await submit({ name: "browser" });
   await press("encrypt", row("alias/browser"));
   await submit({ text: "grüße" });
-  const ciphertext = await keys.locator("pre").textContent();
+  const ciphertext = await shown();
   await press("decrypt", row("alias/browser"));
   await submit({ ciphertext });
-  assert.equal(await keys.locator("pre").textContent(), "grüße");
+  assert.equal(await shown(), "grüße");
   await press("disable", row("alias/browser"));
+  await submit({});
   await press("enable", row("alias/browser"));
   await press("new schedule");
-  await submit({ name: "browser", queue: "browser.fifo" });
+  await submit({ name: "browser", target: "browser.fifo" });
   await press("disable", row("default/browser"));
   await row("default/browser").getByText("never").waitFor();
   await press("new schedule");
-  await submit({ name: "bell", topic: "sns/bell" });
+  await submit({ name: "bell", target: "sns/bell" });
   await row("default/bell").getByText("sns/bell").waitFor();
   await press("retain");
   await submit({ topic: "browser/state", message: markup });
@@ -64,23 +72,24 @@ await withBrowser(async newPage => {
   let keysMade = 0;
   page.on("request", request => keysMade += Number(request.url().endsWith("CreateAccessKey")));
   await row("visitor").getByRole("button", { name: "new key" }).dblclick();
+  assert.match(await shown(), /SecretAccessKey/);
   await row("visitor").getByRole("button", { name: "revoke" }).waitFor();
   assert.equal(keysMade, 1);
   await press("share", row("alias/browser"));
   await submit({ user: "visitor", operations: "encrypt decrypt" });
   await press("shares", row("alias/browser"));
-  await keys.getByText("visitor: Encrypt, Decrypt").waitFor();
+  assert.equal(await shown(), "visitor: Encrypt, Decrypt");
   await press("unshare", row("alias/browser"));
   await submit({ user: "visitor" });
   await press("shares", row("alias/browser"));
-  await keys.getByText("The key has no grant.").waitFor();
+  assert.equal(await shown(), "The key has no grant.");
   await press("policy", row("alias/browser"));
-  const policy = JSON.parse(await keys.locator("pre", { hasText: "Statement" }).textContent());
+  const policy = JSON.parse(await shown());
   policy.Statement[0].Sid = "ByBrowser";
   await press("set policy", row("alias/browser"));
-  await submit({ JSON: JSON.stringify(policy) });
+  await submit({ policy: JSON.stringify(policy) });
   await press("policy", row("alias/browser"));
-  await keys.getByText("ByBrowser").waitFor();
+  assert.match(await shown(), /ByBrowser/);
   await press("drop policy", row("visitor"));
   for (const width of [1400, 390]) {
     await page.setViewportSize({ width, height: 1000 });
@@ -90,29 +99,39 @@ await withBrowser(async newPage => {
   }
 
   await page.setViewportSize({ width: 1400, height: 1000 });
+  await page.keyboard.press("Escape");
   await page.click("nav >> text=Files");
-  const choose = async (click, content) => {
-    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), click()]);
-    await chooser.setFiles({ name: "report.txt", mimeType: "text/plain", buffer: Buffer.from(content) });
+  const upload = async (content, replaces = false) => {
+    await dialog.getByLabel("Files")
+      .setInputFiles({ name: "report.txt", mimeType: "text/plain", buffer: Buffer.from(content) });
+    await dialog.getByLabel("Replace what exists").setChecked(replaces);
+    await page.click("dialog button[type=submit]");
   };
   const report = page.locator("tr", { has: page.getByText("report.txt", { exact: true }) });
   await press("new bucket");
   await submit({ name: "browser-files" });
   await press("keep versions", row("browser-files"));
   await press("suspend versioning", row("browser-files"));
+  await submit({});
   await row("browser-files").getByText("Suspended").waitFor();
-  await press("find", row("browser-files"));
-  await submit({ "key prefix": "rep" });
-  await choose(() => press("upload"), "one");
+  await page.getByRole("link", { name: "browser-files" }).click();
+  await page.getByLabel("Key prefix").fill("rep");
+  await press("Find");
+  await page.reload();
+  await press("upload");
+  await upload("one");
+  await page.getByText("The upload is complete.").waitFor();
   await report.getByText("3 B").waitFor();
-  await choose(() => press("upload"), "other");
+  await press("upload");
+  await upload("other");
   await page.getByText("report.txt exists already").waitFor();
-  await press("replace", report);
-  await choose(() => page.click("button[type=submit]"), "another");
+  await upload("another", true);
   await report.getByText("7 B").waitFor();
-  await press("objects", row("browser-files"));
-  await page.getByRole("heading", { name: "Objects in" }).waitFor();
+  const gone = { status: 404, json: { error: { message: "no such object" } } };
+  await page.route("**/api/v1/object?*", route => route.fulfill(gone), { times: 1 });
+  await press("download", report);
+  await page.getByText("no such object").waitFor();
   await press("delete", report);
-  await page.getByText("report.txt: this is permanent").waitFor();
+  await dialog.getByText("This is permanent.").waitFor();
   assert.deepEqual(errors, []);
 });

@@ -1,129 +1,71 @@
-import { ActorDetail, ApiError, describe, get, lines, post, session, TraceLine } from "./api";
-import { card, el, text } from "./dom";
+import { useEffect, useState } from "preact/hooks";
+import { Action, when } from "./action";
+import { addressWith } from "./address";
+import { ActorDetail, describe, get, lines, post, session, TraceLine, unlessMissing } from "./api";
+import { useData } from "./data";
+import { buttons } from "./dialogs";
+import { all, button, card, el, facts, note, placeholder, View, warning } from "./dom";
 import { group, time } from "./format";
 
-const tracedMax = 200;
-const actions = ["restart", "suspend", "resume", "stop"] as const;
+const [tracedMax, traceSeconds] = [200, 600];
 
-/** The details of one actor: statistics, state, a message trace and controls. The controls are disabled without
- * --allow-write, which the node enforces as well. */
-export class ActorPanel {
-  readonly root = card("Actor", "detail");
-  onChanged: () => void = () => undefined;
-  path = "";
-  private readonly facts = el("dl");
-  private readonly hint = el("p", { class: "dim" }, "Select an actor to inspect it.");
-  private readonly outcome = el("p", { class: "said", role: "status" });
-  private readonly buttons = actions.map(action => el("button", { type: "button", "data-action": action }, action));
-  private readonly word = el("input", { type: "text", placeholder: "a message, as text", "aria-label": "message" });
-  private readonly tell = el("button", { type: "submit" }, "tell");
-  private readonly form = el("form", { class: "row" }, this.word, this.tell);
-  private readonly trace = el("button", { type: "button", class: "trace" }, "trace its messages");
-  private readonly feed = el("ol", { class: "feed" });
-  private readonly inside = el("div", { hidden: "" }, el("div", { class: "row actions" }, ...this.buttons), this.form,
-    this.outcome, this.facts, this.trace, this.feed);
-  private armed = "";
-  private tracing?: AbortController;
+/** The details of one actor: statistics, state, a message trace and controls. The controls need --allow-write, which
+ * the node enforces as well. */
+export function ActorPanel({ path }: { path: string }): View {
+  const query = `path=${encodeURIComponent(path)}`;
+  const { value: detail, at } = useData(path !== "" && path,
+    () => unlessMissing(get<ActorDetail>(`actors/inspect?${query}`)), { every: 2000 });
+  const trace = useTrace(query);
+  if (path === "")
+    return card("Actor", "detail", note("Select an actor to inspect it."));
+  return card("Actor", "detail open", el("a", { "href": addressWith({ path: "" }), "aria-label": "close" }, "✕"),
+    !detail ? at ? note(`There is no actor at ${path}.`) : placeholder() : all(
+      session.allowWrite ? el("div", { class: "buttons" }, buttons(actsOf(query, detail.actor.state), path))
+        : note("Start the node with `--allow-write` to change actors."),
+      facts(factsOf(detail)),
+      detail.actor.childCount > 0
+        && el("a", { class: "button", href: addressWith({ below: path }) }, "Show its subtree"),
+      trace));
+}
 
-  constructor() {
-    this.root.append(this.hint, this.inside);
-    for (const button of this.buttons)
-      button.addEventListener("click", () => void this.act(button));
-    this.form.addEventListener("submit", event => {
-      event.preventDefault();
-      void this.change("tell", { text: this.word.value }).then(done => {
-        if (done)
-          this.word.value = "";
-      });
-    });
-    this.trace.addEventListener("click", () => this.tracing === undefined ? void this.follow() : this.endTrace());
-  }
-
-  show(path: string): void {
-    if (path === this.path)
-      return;
-    this.path = path;
-    this.endTrace();
-    this.feed.replaceChildren();
-    this.facts.replaceChildren(el("dt", {}, "Loading…"));
-    this.disarm();
-    this.hint.hidden = true;
-    this.inside.hidden = false;
-    for (const control of [...this.buttons, this.word, this.tell])
-      control.disabled = !session.allowWrite;
-    text(this.outcome, session.allowWrite ? "" : "Read-only: start the node with --allow-write to change actors.");
-    void this.refresh();
-  }
-
-  async refresh(): Promise<void> {
-    const path = this.path;
-    if (path === "")
-      return;
-    const detail = await get<ActorDetail>(`actors/inspect?path=${encodeURIComponent(path)}`).catch(describe);
-    if (path !== this.path)
-      return;
-    const rows = typeof detail === "string" ? [["path", path], ["error", detail]] : factsOf(detail);
-    this.facts.replaceChildren(...rows.flatMap(([name, value]) => [el("dt", {}, name), el("dd", {}, value)]));
-  }
-
-  /** Stopping an actor needs a second click as confirmation. */
-  private async act(button: HTMLButtonElement): Promise<void> {
-    const action = button.dataset.action!;
-    if (action === "stop" && this.armed !== action) {
-      this.armed = action;
-      text(button, "really stop?");
-      return;
-    }
-    this.disarm();
-    await this.change(action);
-  }
-
-  private disarm(): void {
-    this.armed = "";
-    this.buttons.forEach((button, at) => text(button, actions[at]));
-  }
-
-  private async change(action: string, body?: unknown): Promise<boolean> {
-    try {
+function actsOf(query: string, state: string): Action[] {
+  const change = (name: string, more: Partial<Action> = {}): Action => ({
+    name, done: "", ...more,
+    run: async text => {
       const { done, outcome, reply } = await post<{ done: boolean; outcome?: string; reply?: string }>(
-        `actors/${action}?path=${encodeURIComponent(this.path)}`, body);
-      text(this.outcome, `${action}: ${reply ?? outcome ?? (done ? "done" : "requested; the actor is still busy")}`);
-      this.onChanged();
-      return true;
-    } catch (error) {
-      text(this.outcome, describe(error));
-      return false;
+        `actors/${name}?${query}`, more.fields && { text });
+      return { notes: [`${name}: ${reply ?? outcome ?? (done ? "done" : "requested; the actor is still busy")}`] };
+    },
+  });
+  return [
+    change("tell", { fields: { "message, as text": { isRequired: true } } }),
+    change("restart", { warning: "It loses what it has not stored, and so do its children." }),
+    ...when(state !== "suspended", change("suspend", { help: "Whatever needs it waits until you resume it." })),
+    ...when(state === "suspended", change("resume")),
+    change("stop", { warning: "Unless a supervisor starts it again, only a restart of the node does." }),
+  ];
+}
+
+function useTrace(query: string): View {
+  const [[isOn, setOn], [feed, setFeed], [trouble, setTrouble]] =
+    [useState(false), useState<TraceLine[]>([]), useState("")];
+  useEffect(() => {
+    const tracing = new AbortController();
+    if (isOn) {
+      setFeed([]);
+      setTrouble("");
+      const add = (line: TraceLine) => setFeed(earlier => [line, ...earlier].slice(0, tracedMax));
+      void lines(`actors/trace?${query}&limit=20&seconds=${traceSeconds}`, add, tracing.signal, 1100 * traceSeconds)
+        .catch(error => tracing.signal.aborted || setTrouble(`The trace was interrupted: ${describe(error)}`))
+        .then(() => tracing.signal.aborted || setOn(false));
     }
-  }
-
-  private async follow(): Promise<void> {
-    const tracing = this.tracing = new AbortController();
-    text(this.trace, "end the trace");
-    this.feed.replaceChildren();
-    try {
-      await lines<TraceLine>(`actors/trace?path=${encodeURIComponent(this.path)}&limit=20&seconds=600`, tracing.signal,
-        line => this.add(line));
-    } catch (error) {
-      if (!tracing.signal.aborted)
-        text(this.outcome, error instanceof ApiError ? error.message : "The trace was interrupted.");
-    }
-    if (this.tracing === tracing)
-      this.endTrace();
-  }
-
-  private add(line: TraceLine): void {
-    const other = line.direction === "in" ? line.sender || "nobody" : line.receiver;
-    this.feed.prepend(el("li", { class: line.direction, title: line.text }, el("time", {}, time(line.at)),
-      el("b", {}, line.type), el("span", { class: "dim" }, `${line.direction === "in" ? "from" : "to"} ${other}`)));
-    while (this.feed.childElementCount > tracedMax)
-      this.feed.lastElementChild!.remove();
-  }
-
-  private endTrace(): void {
-    this.tracing?.abort();
-    this.tracing = undefined;
-    text(this.trace, "trace its messages");
-  }
+    return () => tracing.abort();
+  }, [isOn]);
+  return all(button(isOn ? "End the trace" : "Trace its messages", () => setOn(!isOn), { class: "button trace" }),
+    warning(trouble), feed.length > 0 && el("ol", { class: "feed", tabindex: 0 }, feed.map(line =>
+      el("li", { class: line.direction, title: line.text, key: line }, el("time", {}, time(line.at)),
+        el("b", {}, line.type), el("span", { class: "dim" },
+          line.direction === "in" ? `from ${line.sender || "nobody"}` : `to ${line.receiver}`)))));
 }
 
 function percentiles(p50: number, p99: number): string {

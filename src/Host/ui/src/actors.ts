@@ -1,160 +1,109 @@
+import { h } from "preact";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { ActorPanel } from "./actor-panel";
-import { Actor, DeadLetter, get, Items } from "./api";
-import { card, el, labelled, messageRow, table } from "./dom";
+import { addressWith, navigate, useParameter } from "./address";
+import { Actor, DeadLetter, Items } from "./api";
+import { useGet } from "./data";
+import { all, button, card, el, note, Row, state, table, View } from "./dom";
 import { group, time } from "./format";
 
-type Order = (actor: Actor) => number | string;
+/** An actor with its place in the tree, and its messages per second. */
+type Entry = Actor & { depth: number; rate: number };
 
-/** The actor tree with mailbox depth, restarts, last failure and message rate. Clicking a column header cycles through
+/** The node lists the upper levels first. A filter or an order needs as many actors as it gives. */
+const [actorsAtFirst, actorsMax, lettersShown] = [300, 1000, 50];
+
+const columns: Record<string, (actor: Entry) => number | string> = {
+  "actor": actor => actor.path, "type": actor => actor.type, "state": actor => actor.state,
+  "mailbox": actor => actor.mailbox, "per second": actor => actor.rate,
+  "p99 µs": actor => actor.times?.handlingP99Microseconds ?? -1, "busy s": actor => actor.times?.cpuSeconds ?? -1,
+  "restarts": actor => actor.restarts, "last failure": actor => actor.lastFailure?.at ?? "",
+};
+
+const onInput = (event: Event) => navigate(addressWith({ filter: (event.target as HTMLInputElement).value }), true);
+
+const shownName = (name: string) => name.replaceAll("%2F", "/");
+
+/** The actor tree with mailbox depth, restarts, last failure and message rate. A column's header cycles through
  * descending order, ascending order and the tree. */
-export class Actors {
-  readonly root = el("main", { class: "actors" });
-  private readonly body = el("tbody");
-  private readonly panel = new ActorPanel();
-  private readonly letters = table(["class", "recipient", "sender", "type", "count", "last"], "No dead letters.");
-  private readonly columns: [string, Order | undefined][] = [
-    ["actor", undefined], ["type", actor => actor.type], ["state", actor => actor.state],
-    ["mailbox", actor => actor.mailbox], ["per second", actor => this.rate(actor)],
-    ["p99 µs", actor => actor.times?.handlingP99Microseconds ?? -1],
-    ["busy s", actor => actor.times?.cpuSeconds ?? -1], ["restarts", actor => actor.restarts],
-    ["last failure", actor => actor.lastFailure?.at ?? ""],
+export function Actors(): View {
+  const [path, filter, root] = [useParameter("path"), useParameter("filter"), useParameter("below") || "/user"];
+  const [[sorted, sign], setOrder] = useState<[string, number]>(["", 0]);
+  const [[closed, setClosed], [wantsAll, setWantsAll]] = [useState<string[]>([]), useState(false)];
+  const wanted = filter.trim().toLowerCase();
+  const isFlat = wanted !== "" || sign !== 0;
+  const limit = isFlat || wantsAll ? actorsMax : actorsAtFirst;
+  const entries = useEntries(root, limit);
+  const shown = entries?.filter(actor => !isFlat ? !closed.some(one => actor.path.startsWith(`${one}/`))
+    : [actor.path, shownName(actor.path), actor.type].some(text => text.toLowerCase().includes(wanted)))
+    .toSorted((a, b) => sign && sign * (Number(columns[sorted](a) > columns[sorted](b))
+      - Number(columns[sorted](a) < columns[sorted](b))));
+  const head = Object.keys(columns).map(name => el("th",
+    { "aria-sort": name !== sorted || sign === 0 ? undefined : sign < 0 ? "descending" : "ascending" },
+    button(name, () => setOrder([name, name !== sorted || sign === 0 ? -1 : Number(sign < 0)]), { class: "" })));
+  const fold = (actor: Entry) => {
+    const isOpen = !closed.includes(actor.path);
+    const toggle = () => setClosed(isOpen ? [...closed, actor.path] : closed.filter(one => one !== actor.path));
+    return isFlat || actor.children.length === 0 ? el("span", { class: "leaf" }, "·")
+      : button(isOpen ? "▾" : "▸", toggle,
+        { "class": "fold", "aria-expanded": isOpen, "aria-label": `Children of ${actor.path}` });
+  };
+  const sum = (of: (actor: Entry) => number) => group(entries!.reduce((total, actor) => total + of(actor), 0));
+  return el("main", { class: "actors" },
+    card("Actors", "tree",
+      el("div", { class: "row" },
+        el("input",
+          { "type": "search", "placeholder": "path or type", "aria-label": "filter", "value": filter, onInput }),
+        entries && el("span", { class: "dim" }, `${entries.length >= limit ? "The first " : ""}${sum(() => 1)} actors, `
+          + `${sum(one => one.mailbox)} messages waiting, ${sum(one => one.restarts)} restarts`),
+        entries?.length === actorsAtFirst && limit < actorsMax && button("Show more", () => setWantsAll(true)),
+        root !== "/user" && el("a", { class: "button", href: addressWith({ below: "" }) }, "Whole tree")),
+      entries?.length === actorsMax && note("To see further actors, select their parent, and show only its subtree."),
+      table(Object.keys(columns), shown?.map(actor => row(actor, fold(actor), isFlat, actor.path === path)),
+        "No actor matches the filter.", "", head)),
+    h(ActorPanel, { path, key: path }), useDeadLetters());
+}
+
+/** In the order of the tree. The last list stays while a longer one loads. */
+function useEntries(root: string, limit: number): Entry[] | undefined {
+  const query = new URLSearchParams({ path: root, depth: "32", limit: String(limit) });
+  const { value: tree, at = 0 } = useGet<Actor>(`actors?${query}`, { every: 2000 });
+  const last = useRef<{ at: number; entries?: Entry[] }>({ at: 0 });
+  return useMemo(() => {
+    const before = new Map(last.current.entries?.map(actor => [actor.path, actor.processed]));
+    const visit = (actor: Actor, depth: number): Entry[] => {
+      const handled = Math.max(0, actor.processed - (before.get(actor.path) ?? actor.processed));
+      const rate = 1000 * handled / Math.max(1, at - last.current.at);
+      return [{ ...actor, depth, rate }, ...actor.children.flatMap(child => visit(child, depth + 1))];
+    };
+    if (tree)
+      last.current = { at, entries: visit(tree, 0) };
+    return last.current.entries;
+  }, [tree]);
+}
+
+function row(actor: Entry, fold: View, isFlat: boolean, isChosen: boolean): Row {
+  const { path, times, lastFailure: failure } = actor;
+  const cells = [
+    el("div", { class: "path", style: `padding-left: ${isFlat ? 0 : actor.depth * 1.3}em`, title: path }, fold,
+      el("a", { href: addressWith({ path }) }, shownName(isFlat ? path : actor.name))),
+    el("span", { class: "dim" }, actor.type), state(actor.state, actor.state),
+    all(el("span", { class: "bar", style: `width: ${Math.min(60, Math.sqrt(actor.mailbox) * 6)}px` }),
+      group(actor.mailbox)),
+    actor.rate.toFixed(1), times?.handlingP99Microseconds.toFixed(0), times?.cpuSeconds.toFixed(2),
+    el("span", { class: actor.restarts > 0 ? "warn" : "" }, group(actor.restarts)),
+    failure && el("span", { class: "warn", title: `${failure.type}: ${failure.message}` },
+      failure.at === undefined ? "yes" : time(failure.at)),
   ];
-  private readonly heads: HTMLElement[];
-  private sorted = 0;
-  private reversed = false;
-  private readonly filter = el("input", { type: "search", placeholder: "filter by path", "aria-label": "filter" });
-  private readonly summary = el("span", { class: "dim" }, "");
-  private readonly closed = new Set<string>();
-  private readonly before = new Map<string, { processed: number; at: number; rate: number }>();
-  private tree?: Actor;
+  // The whole row selects the actor, unless the click ends a selection of text.
+  const onClick = (event: Event) => (event.target as Element).closest("a, button") || !getSelection()?.isCollapsed
+    || navigate(addressWith({ path }));
+  return { "key": path, "data-path": path, "class": isChosen ? "chosen" : "", cells, onClick };
+}
 
-  constructor() {
-    this.heads = this.columns.map(([name], at) => {
-      const button = el("button", { type: "button" }, name);
-      button.addEventListener("click", () => this.sortBy(at));
-      return el("th", {}, button);
-    });
-    this.body.append(messageRow(this.columns.length));
-    const head = el("tr", {}, ...this.heads);
-    const list = card("Actors", "tree", el("div", { class: "row" }, this.filter, this.summary),
-      el("div", { class: "scroll" }, el("table", {}, el("thead", {}, head), this.body)));
-    const dead = card("Dead letters", "letters",
-      el("p", { class: "dim" }, "Messages that were not delivered or not handled, newest first."),
-      this.letters.root);
-    this.root.append(list, this.panel.root, dead);
-    this.panel.onChanged = () => void this.load().catch(() => undefined);
-    this.filter.addEventListener("input", () => this.draw());
-    this.body.addEventListener("click", event => {
-      const row = (event.target as Element).closest("tr");
-      const path = row?.dataset.path;
-      if (path === undefined)
-        return;
-      if ((event.target as Element).classList.contains("fold")) {
-        if (!this.closed.delete(path))
-          this.closed.add(path);
-        this.draw();
-      } else {
-        this.panel.show(path);
-        this.draw();
-      }
-    });
-  }
-
-  async load(): Promise<void> {
-    this.onTree(await get<Actor>("actors?path=/user&depth=8"));
-    await this.refresh();
-  }
-
-  async refresh(): Promise<void> {
-    const letters = await get<Items<DeadLetter>>("deadletters");
-    this.letters.rows(letters.items.slice(0, 50).map(letter => [
-      letter.class, letter.recipient, letter.sender, letter.type, group(letter.count), time(letter.lastAt),
-    ]));
-  }
-
-  onTree(tree: Actor): void {
-    const now = performance.now();
-    let count = 0, waiting = 0, restarts = 0;
-    const visit = (actor: Actor): void => {
-      count++;
-      waiting += actor.mailbox;
-      restarts += actor.restarts;
-      const known = this.before.get(actor.path);
-      const seconds = known === undefined ? 0 : (now - known.at) / 1000;
-      if (known === undefined || seconds > 0.4) {
-        const rate = known === undefined ? 0 : Math.max(0, actor.processed - known.processed) / seconds;
-        this.before.set(actor.path, { processed: actor.processed, at: now, rate });
-      }
-      actor.children.forEach(visit);
-    };
-    visit(tree);
-    this.tree = tree;
-    this.summary.textContent = `${count} actors, ${waiting} messages waiting, ${restarts} restarts`;
-    this.draw();
-    if (this.root.isConnected)
-      void this.panel.refresh();
-  }
-
-  private sortBy(column: number): void {
-    const order = this.columns[column][1];
-    const again = this.sorted === column;
-    this.sorted = order === undefined || (again && this.reversed) ? 0 : column;
-    this.reversed = this.sorted !== 0 && again;
-    this.heads.forEach((head, at) => {
-      head.className = at === this.sorted && at !== 0 ? this.reversed ? "up" : "down" : "";
-    });
-    this.draw();
-  }
-
-  private rate(actor: Actor): number {
-    return this.before.get(actor.path)?.rate ?? 0;
-  }
-
-  private draw(): void {
-    if (this.tree === undefined || !this.root.isConnected)
-      return;
-    const wanted = this.filter.value.trim().toLowerCase();
-    const order = this.columns[this.sorted][1];
-    const flat = wanted !== "" || order !== undefined;
-    const shown: [Actor, number][] = [];
-    const visit = (actor: Actor, depth: number): void => {
-      if (wanted === "" || actor.path.toLowerCase().includes(wanted))
-        shown.push([actor, flat ? 0 : depth]);
-      if (flat || !this.closed.has(actor.path))
-        actor.children.forEach(child => visit(child, depth + 1));
-    };
-    visit(this.tree, 0);
-    if (order !== undefined) {
-      const sign = this.reversed ? 1 : -1;
-      shown.sort(([a], [b]) => {
-        const [left, right] = [order(a), order(b)];
-        return left < right ? -sign : left > right ? sign : 0;
-      });
-    }
-    this.body.replaceChildren(...shown.map(([actor, depth]) => this.row(actor, depth, flat)));
-    if (shown.length === 0)
-      this.body.append(messageRow(this.columns.length, "No actor matches the filter."));
-  }
-
-  private row(actor: Actor, depth: number, whole: boolean): HTMLElement {
-    const fold = actor.childCount === 0 ? el("span", { class: "leaf" }, "·")
-      : el("span", { class: "fold" }, this.closed.has(actor.path) ? "▸" : "▾");
-    const name = el("td", { class: "path", style: `padding-left:${0.5 + depth * 1.3}em`, title: actor.path }, fold,
-      whole ? actor.path : actor.name.replaceAll("%2F", "/"), this.closed.has(actor.path) ? el("span", { class: "dim" },
-        ` ${actor.childCount}`) : null);
-    const depthBar = el("td", { class: "num" }, el("span", {
-      class: "bar", style: `width:${Math.min(60, Math.sqrt(actor.mailbox) * 6)}px`,
-    }), group(actor.mailbox));
-    const failure = actor.lastFailure;
-    const row = el("tr", { "data-path": actor.path, class: actor.path === this.panel.path ? "chosen" : "" },
-      name, el("td", { class: "dim" }, actor.type),
-      el("td", {}, el("span", { class: `dot ${actor.state}` }), actor.state), depthBar,
-      el("td", { class: "num" }, this.rate(actor).toFixed(1)),
-      el("td", { class: "num" }, actor.times === undefined ? "" : actor.times.handlingP99Microseconds.toFixed(0)),
-      el("td", { class: "num" }, actor.times === undefined ? "" : actor.times.cpuSeconds.toFixed(2)),
-      el("td", { class: `num ${actor.restarts > 0 ? "warn" : ""}` }, group(actor.restarts)),
-      el("td", failure === undefined ? {} : { class: "warn", title: `${failure.type}: ${failure.message}` },
-        failure === undefined ? "" : failure.at === undefined ? "yes" : time(failure.at)));
-    return labelled(row, this.columns.map(([column]) => column));
-  }
+function useDeadLetters(): View {
+  const rows = useGet<Items<DeadLetter>>("deadletters").value?.items.slice(0, lettersShown).map(letter =>
+    [letter.class, letter.recipient, letter.sender, letter.type, group(letter.count), time(letter.lastAt)]);
+  return card("Dead letters", "letters", note("Messages that were not delivered or not handled, newest first."),
+    table(["class", "recipient", "sender", "type", "count", "last"], rows, "No dead letters."));
 }

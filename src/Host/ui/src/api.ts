@@ -1,3 +1,5 @@
+import { agreesTo } from "./consent";
+
 // The records of the admin API, as QuilActors.Protocols.Admin writes them. Amounts are decimal strings.
 export interface Head { number: number; selector: string; timestamp: string; leader: string; leaderName: string }
 export interface Final { number: number; selector: string; lag: number; reason: string }
@@ -46,12 +48,12 @@ export interface Consensus {
 export interface Member {
   name: string; peerId: string; address: string; publicKey: string; state: string; since: number; seniority: number;
   chainAddress: string;
-  silence: number; position?: number;
+  silence: number; position?: number; isReachable?: boolean;
 }
 export interface Members { aim: string; state: string; copies: boolean; frame: number; items: Member[] }
 export interface Shard {
   id: number; address?: string; atoms: number; bytes: number; leaves: number; chunkRoot?: string; contentRoot?: string;
-  members: string[]; coverage: string; epoch: number; committedFrame: number;
+  members: string[]; unreachable: string[]; coverage: string; epoch: number; committedFrame: number;
 }
 export interface ShardPlan { shards: number; goal: number; step: string; text: string }
 export interface Supply {
@@ -66,7 +68,7 @@ export interface Balance {
 }
 export interface EarningEntry {
   frame: number; timestamp: string; state: string; units: string; score: string; scoreTotal: string;
-  proofsAccepted: number; reason?: string;
+  proofsAccepted: number; reason?: string; selector?: string;
 }
 export interface Peer {
   id: string; name: string; addresses: string[]; direction: string; agent: string; connectedSince?: string;
@@ -130,15 +132,24 @@ export class ApiError extends Error {
   }
 }
 
-/** The text to show for a failed request. `fetch` reports a network failure as a TypeError. */
+/** The text to show for a failure. */
 export function describe(error: unknown): string {
-  if (error instanceof ApiError)
-    return [error.message || `HTTP ${error.status}`, error.hint].filter(Boolean).join("; ");
-  return error instanceof TypeError ? `no usable response from the node (${error.message})` : String(error);
+  return error instanceof ApiError ? [error.message || `HTTP ${error.status}`, error.hint].filter(Boolean).join("; ")
+    : (error as Error).message;
+}
+
+/** The time limits of requests. A change may wait for a rollout. */
+export const [readMilliseconds, changeMilliseconds] = [20_000, 15 * 60_000];
+
+/** Its status is 0. */
+export function unanswered(isChange: boolean): ApiError {
+  return isChange
+    ? new ApiError(0, "no answer came from the node, so this may have been done", "check before you repeat it")
+    : new ApiError(0, "the node does not answer", "");
 }
 
 /** The browser session: its CSRF token, whether the node allows writes, and whether it runs as a cluster. */
-export interface Session { csrf: string; allowWrite: boolean; hasCluster: boolean; scope?: string }
+export interface Session { csrf: string; allowWrite: boolean; hasCluster: boolean; scope?: string; isHolder?: boolean }
 export const session: Session = { csrf: "", allowWrite: false, hasCluster: false };
 
 /** Browsers send a cookie to every port of a host, where apps listen too. So each request also needs the CSRF token,
@@ -153,12 +164,13 @@ export function may(right: "read" | "deploy" | "all"): boolean {
 }
 
 export async function signIn(token: string): Promise<void> {
-  localStorage.setItem(sessionKey, JSON.stringify(await post<Session>("session?bound=true", { token })));
+  const opened = await post<Session>("session?bound=true", { token }, readMilliseconds);
+  localStorage.setItem(sessionKey, JSON.stringify(opened));
 }
 
 export async function signOut(): Promise<void> {
   localStorage.removeItem(sessionKey);
-  await Promise.allSettled([send("DELETE", "session")]);
+  await Promise.allSettled([request("session", { method: "DELETE" }, answer => answer.text())]);
   location.reload();
 }
 
@@ -169,39 +181,70 @@ export async function linkTo(path: string, query = new URLSearchParams()): Promi
   return `${url}&proof=${Array.from(new Uint8Array(hash), byte => byte.toString(16).padStart(2, "0")).join("")}`;
 }
 
-export async function get<T>(path: string): Promise<T> {
-  const headers = { accept: "application/json", "x-quil-csrf": session.csrf };
-  const answer = await fetch(`/api/v1/${path}`, { headers });
-  await check(answer);
-  return answer.json();
+/** Gives a request its time limit and the session's proof, and turns every failure into an ApiError. */
+export async function request<T>(
+  path: string, init: RequestInit, read: (answer: Response) => Promise<T>, limit = readMilliseconds): Promise<T> {
+  try {
+    const answer = await fetch(`/api/v1/${path}`, {
+      ...init, headers: { accept: "application/json", ...init.headers, "x-quil-csrf": session.csrf },
+      signal: AbortSignal.any([AbortSignal.timeout(limit), ...init.signal ? [init.signal] : []]),
+    });
+    if (!answer.ok)
+      throw refusal(path, answer.status, await answer.text());
+    return await read(answer);
+  } catch (error) {
+    // Services list and describe their resources with POST.
+    const isRead = init.method === undefined || /^os\/\w+\/(List|Describe|Get|Peek)/.test(path);
+    throw error instanceof ApiError ? error : unanswered(!isRead);
+  }
 }
 
-export async function post<T>(path: string, body?: unknown): Promise<T> {
-  const answer = await fetch(`/api/v1/${path}`, {
-    method: "POST",
-    headers: { "content-type": body instanceof Blob ? body.type : "application/json", "x-quil-csrf": session.csrf },
-    body: body instanceof Blob ? body : JSON.stringify(body),
-  });
-  await check(answer);
-  return answer.json();
+export const get = <T>(path: string, limit?: number) => request<T>(path, {}, answer => answer.json(), limit);
+
+/** The node refuses a change that would discard an app's files. It is repeated if the user agrees to that. */
+async function change<T>(path: string, init: RequestInit, limit: number): Promise<T> {
+  const attempt = (to: string) => request(to, init, async answer => JSON.parse(await answer.text() || "{}"), limit);
+  try {
+    return await attempt(path);
+  } catch (error) {
+    const asked = { title: "Files would be lost", loss: describe(error), yes: "Discard the files", no: "Keep them" };
+    if (error instanceof ApiError && error.hint.includes("--discard-files") && await agreesTo(asked))
+      return attempt(`${path}${path.includes("?") ? "&" : "?"}discardFiles=true`);
+    throw error;
+  }
 }
 
-/** Sends a write request and ignores the response body. */
-export async function send(method: string, path: string, body?: Blob, headers = {}): Promise<void> {
-  await check(await fetch(`/api/v1/${path}`, { method, headers: { ...headers, "x-quil-csrf": session.csrf }, body }));
+export function post<T>(path: string, body?: unknown, limit = changeMilliseconds): Promise<T> {
+  const [type, content] = body instanceof Blob ? [body.type, body] : ["application/json", JSON.stringify(body)];
+  return change<T>(path, { method: "POST", headers: { "content-type": type }, body: content }, limit);
+}
+
+/** Sends a change that has no body. */
+export function send(method: "PUT" | "DELETE", path: string): Promise<{ notes?: string[] }> {
+  return change(path, { method }, changeMilliseconds);
+}
+
+export async function unlessMissing<T>(pending: Promise<T>): Promise<T | undefined> {
+  try {
+    return await pending;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404)
+      return undefined;
+    throw error;
+  }
 }
 
 /** Reads a stream of JSON lines until it ends or `signal` ends it. */
-export async function lines<T>(path: string, signal: AbortSignal, onLine: (line: T) => void): Promise<void> {
-  const answer = await fetch(`/api/v1/${path}`, { signal, headers: { "x-quil-csrf": session.csrf } });
-  await check(answer);
-  const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = "";
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    const parts = (rest + chunk.value).split("\n");
-    rest = parts.pop()!;
-    parts.filter(part => part !== "").forEach(part => onLine(JSON.parse(part)));
-  }
+export function lines<T>(path: string, onLine: (line: T) => void, signal?: AbortSignal, limit?: number): Promise<void> {
+  return request(path, { signal }, async answer => {
+    const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = "";
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      const parts = (rest + chunk.value).split("\n");
+      rest = parts.pop()!;
+      parts.filter(part => part !== "").forEach(part => onLine(JSON.parse(part)));
+    }
+  }, limit);
 }
 
 /** Exchanges the one-time token in the URL for a session cookie and removes it from the URL. Returns whether a session
@@ -222,11 +265,14 @@ export async function openSession(): Promise<boolean> {
   return session.csrf !== "";
 }
 
-async function check(answer: Response): Promise<void> {
-  if (answer.ok)
-    return;
-  if (answer.status === 401 && !new URL(answer.url).pathname.endsWith("/session"))
+/** The error of a response whose status is no success. */
+export function refusal(path: string, status: number, body: string): ApiError {
+  if (status === 401 && !path.startsWith("session"))
     dispatchEvent(new Event("unauthorized"));
-  const body = await answer.json().catch(() => null);
-  throw new ApiError(answer.status, body?.error?.message ?? answer.statusText, body?.error?.hint ?? "");
+  try {
+    const { message, hint } = JSON.parse(body).error;
+    return new ApiError(status, message, hint ?? "");
+  } catch {
+    return new ApiError(status, "", "");
+  }
 }

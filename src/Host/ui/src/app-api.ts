@@ -6,7 +6,7 @@ export interface AppNode {
 }
 export interface App {
   name: string; version: number; isDisabled: boolean; isPublic: boolean; url?: string; nodes: AppNode[];
-  formation?: AppFormation; domains?: string[]; hasPassword?: boolean; pool?: string;
+  serial: number; formation?: AppFormation; domains?: string[]; hasPassword?: boolean; pool?: string;
 }
 export interface AppFormation { state: string; ready: number; wanted: number }
 export interface AppInstance {
@@ -54,7 +54,9 @@ export interface Source {
   pushUrl?: string; flags: string[]; variables: string[]; logins: string[]; compose?: string; branch?: string;
   repository?: string; hookUrl?: string; hookSecret?: string; problem?: string;
   previews?: { password: string }; branches: Record<string, string>; previewOf?: string; path?: string;
+  isStored: boolean;
 }
+export interface Drafts { names: string[]; keptData: string[] }
 export interface AppDetail {
   app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;
   deadLetterQueue: string; instances?: { items: AppInstance[]; services?: AppService[] };

@@ -1,50 +1,62 @@
+import { h } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ApiError, describe, get, post } from "./api";
 import { Build } from "./app-api";
 import { apiPathOf, deployBadge } from "./app-deploy-row";
 import { stateOfBuild } from "./app-history";
 import { pathOfBuild } from "./app-state";
-import { el, text, withCode } from "./dom";
+import { el, View, warning, withCode } from "./dom";
 import { Form } from "./form";
-import { Slot } from "./widgets";
 
-const retryMilliseconds = 2000;
+/** The node holds a request for a while if the log has no new text. */
+const [retryMilliseconds, waitMilliseconds] = [2000, 45_000];
 
 /** The log of a build, which grows for as long as it is on the page. */
-export function buildLog(build: Build, onBuild?: (build: Build) => void): HTMLElement {
-  const lines = el("pre", { class: "console", tabindex: "0", role: "log", "aria-label": "build log" });
-  const trouble = el("p", { class: "warn", role: "status" });
-  const root = el("div", { class: "build-log" }, lines, trouble);
-  lines.ariaLive = "off";
-  void follow();
-  return root;
+export function BuildLog({ build, onBuild }: { build: Build; onBuild?(build: Build): void }): View {
+  const [[parts, setParts], [trouble, setTrouble]] = [useState<string[]>([]), useState("")];
+  const [lines, isAtEnd] = [useRef<HTMLElement>(null), useRef(true)];
+  useLayoutEffect(() => void (isAtEnd.current && lines.current!.scrollTo(0, lines.current!.scrollHeight)), [parts]);
+  useEffect(() => {
+    const end = new AbortController();
+    void follow(end.signal);
+    return () => end.abort();
+  }, []);
 
-  async function follow(): Promise<void> {
-    let after: number | undefined = 0;
-    do {
+  async function follow(signal: AbortSignal): Promise<void> {
+    for (let after: number | undefined = 0; after !== undefined && !signal.aborted;) {
       try {
         after = await read(after);
       } catch (error) {
-        text(trouble, describe(error));
-        if (error instanceof ApiError && error.status < 500)
+        setTrouble(describe(error));
+        if (error instanceof ApiError && error.status >= 400 && error.status < 500)
           return;
         await new Promise(resolve => setTimeout(resolve, retryMilliseconds));
       }
-    } while (after !== undefined && root.isConnected);
+      // A hidden tab must not hold one of the browser's few connections.
+      if (document.hidden)
+        await new Promise(resolve => document.addEventListener("visibilitychange", resolve, { once: true }));
+    }
   }
 
   async function read(after: number): Promise<number | undefined> {
-    const page = await get<{ build: Build; text: string; next?: number }>(`${apiPathOf(build)}/log?after=${after}`);
-    const isAtEnd = lines.scrollTop + lines.clientHeight >= lines.scrollHeight - 4;
-    if (page.text !== "")
-      lines.append(page.text);
-    if (page.next === undefined && !lines.hasChildNodes())
-      lines.append("The build has written nothing.");
-    if (isAtEnd)
-      lines.scrollTop = lines.scrollHeight;
-    text(trouble, "");
+    const page = await get<{ build: Build; text: string; next?: number }>(
+      `${apiPathOf(build)}/log?after=${after}`, waitMilliseconds);
+    const text = page.text || (page.next === undefined && after === 0 ? "The build has written nothing." : "");
+    if (text !== "")
+      setParts(earlier => [...earlier, text]);
+    setTrouble("");
     onBuild?.(page.build);
     return page.next;
   }
+
+  const onScroll = () => {
+    const { scrollTop, clientHeight, scrollHeight } = lines.current!;
+    isAtEnd.current = scrollTop + clientHeight >= scrollHeight - 4;
+  };
+  return el("div", { class: "build-log" }, el("pre", {
+    "class": "console", "tabindex": 0, "role": "log", "aria-label": "build log", "aria-live": "off", "ref": lines,
+    onScroll,
+  }, parts), warning(trouble));
 }
 
 /** The file stays with its build, so a plan changes nothing, and deploying it uses exactly that text. */
@@ -54,26 +66,19 @@ export function startPlan(app: string, flags: string[], compose?: string): Promi
     compose === undefined ? undefined : new Blob([compose], { type: "application/yaml" }));
 }
 
-/** The log of a plan, which ends with the button that deploys it, or with the event `plan-failed`. */
-export function planView(plan: Build, go: (path: string) => void): HTMLElement {
-  const [head, foot] = [new Slot("plan-head", ""), new Slot("", "")];
-  head.root.role = "status";
-  const root = el("div", { class: "plan" }, head.root, buildLog(plan, show), foot.root);
-  show(plan);
-  return root;
+/** The log of a plan, which ends with the button that deploys it. */
+export function planView(plan: Build, onFailed?: () => void): View {
+  return h(Plan, { plan, onFailed, key: apiPathOf(plan) });
+}
 
-  function show(build: Build): void {
-    head.draw([build.state, build.error], () => [
-      el("h3", {}, `Plan for ${build.app}`), deployBadge(stateOfBuild(build)),
-      build.error && el("p", { class: "cause error" }, ...withCode(build.error)),
-    ]);
-    if (build.state === "failed")
-      root.dispatchEvent(new Event("plan-failed", { bubbles: true }));
-    foot.draw(build.state, () => [build.state === "planned" && deployForm(build)]);
-  }
-
-  function deployForm(build: Build): HTMLElement {
-    const deploy = { name: "Deploy this plan", run: () => post<Build>(`${apiPathOf(build)}/repeat`) };
-    return new Form(deploy, started => started && root.isConnected && go(pathOfBuild(started as Build))).root;
-  }
+function Plan({ plan, onFailed }: { plan: Build; onFailed?(): void }): View {
+  const [build, onBuild] = useState(plan);
+  useEffect(() => void (build.state === "failed" && onFailed?.()), [build.state]);
+  const act = {
+    name: "Deploy this plan", run: async () => ({ goTo: pathOfBuild(await post<Build>(`${apiPathOf(build)}/repeat`)) }),
+  };
+  return el("div", { class: "plan" },
+    el("div", { class: "plan-head", role: "status" }, el("h3", {}, `Plan for ${build.app}`),
+      deployBadge(stateOfBuild(build)), build.error && el("p", { class: "cause error" }, withCode(build.error))),
+    h(BuildLog, { build: plan, onBuild }), build.state === "planned" && h(Form, { act }));
 }

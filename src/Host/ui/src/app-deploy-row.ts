@@ -2,8 +2,9 @@ import { Action } from "./action";
 import { may, post } from "./api";
 import { AppDetail, Build } from "./app-api";
 import { Deploy, isOpen } from "./app-history";
-import { AppContext, pathOfBuild } from "./app-state";
-import { el, withCode } from "./dom";
+import { pathOfBuild } from "./app-state";
+import { buttons } from "./dialogs";
+import { el, View, withCode } from "./dom";
 import { duration } from "./format";
 import { age, badge, Tone } from "./widgets";
 
@@ -19,7 +20,7 @@ export const deployBadge = (state: string) => badge(...looks[state] ?? [state]);
 export const apiPathOf = (build: Build) => `apps/${build.app}/builds/${build.number}`;
 
 /** @param isLinked Whether it leads to the log of its build. */
-export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetail, isLinked = true): HTMLElement {
+export function deployRow(deploy: Deploy, detail?: AppDetail, isLinked = true): View {
   const { build, version, state } = deploy;
   const { commit, branch, author, caller } = { ...version, ...build };
   const seconds = build?.ended && (Date.parse(build.ended) - Date.parse(build.created)) / 1000;
@@ -31,14 +32,13 @@ export function deployRow(context: AppContext, deploy: Deploy, detail?: AppDetai
   const log = build && isLinked && may("deploy")
     && el("a", { class: "button", href: pathOfBuild(build), "aria-label": `Log: ${nameOf(deploy)}` }, "Log");
   const trouble = ["live", "cancelled"].includes(state) ? undefined : build?.error;
-  return el("li", { class: `deploy ${state}` }, deployBadge(state),
+  return el("li", { class: `deploy ${state}`, key: build?.number ?? `version ${version!.version}` }, deployBadge(state),
     el("div", { class: "deploy-what" }, el("b", {}, titleOf(deploy)),
       el("p", { class: "facts" }, ...facts.filter(Boolean).map(fact => el("span", {}, fact))),
       trouble && el("p", { class: state === "failed" ? "cause error" : "cause dim" }, ...withCode(trouble))),
     el("div", { class: "deploy-when" }, age(deploy.started),
       seconds ? el("span", {}, `took ${duration(seconds)}`) : ""),
-    el("div", { class: "buttons" },
-      ...context.dialogs.buttons(actsOf(context, deploy, detail), nameOf(deploy)), log));
+    el("div", { class: "buttons" }, buttons(actsOf(deploy, detail), nameOf(deploy)), log));
 }
 
 function titleOf({ build, version }: Deploy): string {
@@ -51,28 +51,30 @@ function nameOf({ build, version }: Deploy): string {
   return [commit, version ? `version ${version.version}` : `build ${build!.number}`].filter(Boolean).join(", ");
 }
 
-function actsOf(context: AppContext, deploy: Deploy, detail?: AppDetail): Action[] {
+function actsOf(deploy: Deploy, detail?: AppDetail): Action[] {
   const { build, version, state } = deploy;
   const canActivate = version && version.version !== detail!.app.version && state !== "deploying";
-  return [...build ? buildActs(context, build) : [], ...canActivate ? [rollback(context, deploy, detail!)] : []];
+  return [...build ? buildActs(build) : [], ...canActivate ? [rollback(deploy, detail!)] : []];
 }
 
-function rollback({ name }: AppContext, deploy: Deploy, detail: AppDetail): Action {
+function rollback(deploy: Deploy, detail: AppDetail): Action {
   const { version } = deploy.version!;
   const isEarlier = version < detail.app.version;
   return {
-    name: isEarlier ? "Roll back" : "Make live", needs: "deploy", done: `Version ${version} is live.`,
+    name: isEarlier ? "Roll back" : "Make live", needs: "deploy", done: `The code of version ${version} is live.`,
     title: isEarlier ? `Roll back to ${nameOf(deploy)}` : `Make ${nameOf(deploy)} live`,
-    help: `"${titleOf(deploy)}" goes live again without a build, with the public and outbound access that it had. `
-      + "The data stays as it is.",
-    run: () => post(`apps/${name}/rollback?version=${version}`),
+    help: `"${titleOf(deploy)}" goes live again without a build. The data stays as it is. `
+      + (detail.settings.process ? "If you have made the app private, or restricted its outbound access, that stays so."
+        : "It is public if its app.conf says so, unless you have made the live version private."),
+    run: () => post(`apps/${detail.app.name}/rollback?version=${version}`),
   };
 }
 
-function buildActs({ go }: AppContext, build: Build): Action[] {
+function buildActs(build: Build): Action[] {
   const path = apiPathOf(build);
-  const start = async (verb: string) => go(pathOfBuild(await post<Build>(`${path}/${verb}`)));
-  const cancel: Action = { name: "Cancel", needs: "deploy", run: () => post(`${path}/cancel`) };
+  const start = async (verb: string) => ({ goTo: pathOfBuild(await post<Build>(`${path}/${verb}`)) });
+  const cancel: Action =
+    { name: "Cancel", needs: "deploy", done: "The build is cancelled.", run: () => post(`${path}/cancel`) };
   if (isOpen(build))
     return [cancel];
   if (build.canRepeat === false)
@@ -87,7 +89,12 @@ function buildActs({ go }: AppContext, build: Build): Action[] {
   return [{
     name: "Redeploy", title: `Redeploy build ${build.number}`, needs: "deploy",
     help: "The same source is built again, with the current variables and settings.",
-    fields: { "Pull the images again": { isChecked: false, hint: "Otherwise each service keeps its live image." } },
-    run: pulls => start(pulls ? "repeat?flag=--pull" : "repeat"),
+    fields: {
+      "Pull the images again": { isChecked: false, hint: "Otherwise each service keeps its live image." },
+      "Discard files": { isChecked: false, isRare: true, hint: "What it has written outside its volumes is lost." },
+      "Adopt kept data": { isChecked: false, isRare: true, hint: "It serves what a removed app of its name has left." },
+    },
+    run: (...ticks) => start(`repeat?${new URLSearchParams(
+      ["--pull", "--discard-files", "--adopt-data"].filter((_, at) => ticks[at]).map(flag => ["flag", flag]))}`),
   }];
 }

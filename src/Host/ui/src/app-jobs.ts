@@ -2,16 +2,16 @@ import { get, post } from "./api";
 import { AppJob, Paged } from "./app-api";
 import { el } from "./dom";
 import { group, time } from "./format";
-import { Listing } from "./service-card";
+import { PagedListing } from "./service-card";
 
 /** The jobs of an app, or without one those of WASI commands. */
-export function jobsOf(app?: string): Listing<AppJob> {
+export function jobsOf(app?: string): PagedListing<AppJob> {
   const path = app ? `apps/${app}/jobs` : "jobs";
   const warning = app ? "The job cannot be resumed." : "Its running tasks are stopped.";
   return {
-    title: app ? "Jobs" : "WASI commands", empty: "No jobs.",
+    title: app ? "Jobs" : "WASI commands", empty: "No jobs.", hidesEmpty: !app,
     columns: ["job", "state", "input", "progress", "started", "result"],
-    from: async () => [(await get<Paged<AppJob>>(path)).items, undefined],
+    from: async () => [(await get<Paged<AppJob>>(path)).items],
     cells: job => [
       job.id, el("span", { class: job.state === "Failed" ? "error figure" : "figure" }, job.state), job.over,
       progressOf(job), time(job.started), resultOf(job),

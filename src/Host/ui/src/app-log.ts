@@ -1,106 +1,87 @@
-import { describe, get } from "./api";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { address, navigate } from "./address";
+import { get, unlessMissing } from "./api";
 import { AppLogLine, AppLogPage } from "./app-api";
-import { AppContext, AppState, Tab, unlessMissing } from "./app-state";
-import { card, el, placeholder, text } from "./dom";
+import { TabProps } from "./app-state";
+import { useData } from "./data";
+import { button, card, el, placeholder, View, warning } from "./dom";
 import { time } from "./format";
 
-const linesShown = 200;
+const [pageLines, searchMilliseconds] = [200, 60_000];
 
-/** The newest log lines of an app, from all nodes, or the first ones that match a text or a time. */
-export class LogsTab implements Tab {
-  private readonly lines = el(
-    "ol", { class: "console", tabindex: "0", "aria-label": "log lines" }, el("li", {}, placeholder()));
-  private readonly note = el("p", { class: "warn", role: "status" });
-  private readonly search = el("input", { type: "search", placeholder: "Text in the last week" });
-  private readonly service = el("input", { type: "search", placeholder: "All", list: "log-services" });
-  private readonly services = el("datalist", { id: "log-services" });
-  private readonly since = el("input", { type: "datetime-local" });
-  private readonly until = el("input", { type: "datetime-local" });
-  private readonly tools = el("div", { class: "log-tools", role: "search" }, el("label", {}, "Search", this.search),
-    el("label", {}, "Service", this.service), el("label", {}, "From", this.since),
-    el("label", {}, "Until", this.until));
-  readonly root = card("Logs", "app-log", this.tools, this.services, this.lines, this.note);
-  private readonly app: string;
-  private shown = "";
-  private filter = "";
-  private isSearch = false;
-  private isAtEnd = true;
+/** The newest log lines of an app, from all nodes, or those that match a text or a time, from the oldest on. */
+export function LogsTab({ name, state }: TabProps): View {
+  const { search, searchParams: filter } = address.use();
+  const isSearch = ["text", "from", "until"].some(field => filter.get(field));
+  // Where the pages of a search begin, after the first.
+  const [{ run, cursors }, setPaging] = useState({ run: 0, cursors: [] as string[] });
+  // A search reads the whole log, so it is repeated only on request.
+  const { value: page, at } = useData(isSearch ? JSON.stringify([search, run, cursors]) : search,
+    () => fetchLines(name, filter, isSearch, cursors.at(-1)), { every: isSearch ? Infinity : 3000 });
+  const [list, isAtEnd, shown] = [useRef<HTMLElement>(null), useRef(true), useRef<AppLogLine[]>(undefined)];
+  // The lines stay while the user reads older ones or selects text.
+  const isSelecting = getSelection()?.isCollapsed === false && list.current?.contains(getSelection()!.anchorNode);
+  const isPaused = page !== undefined && shown.current !== undefined && (isSelecting || !isAtEnd.current) && !isSearch;
+  const lines = shown.current = isPaused ? shown.current : page?.items;
+  useLayoutEffect(() => list.current!.scrollTo(0, isSearch ? 0 : list.current!.scrollHeight), [lines]);
 
-  constructor({ name }: AppContext) {
-    this.app = name;
-    const list = this.lines;
-    list.addEventListener("scroll", () => this.isAtEnd = list.scrollTop + list.clientHeight >= list.scrollHeight - 4);
-    new ResizeObserver(() => this.isAtEnd && list.scrollTo(0, list.scrollHeight)).observe(list);
-    this.tools.addEventListener("change", () => {
-      const [grep, since, until] = [this.search.value, this.since.value, this.until.value];
-      const values = {
-        grep, service: this.service.value.trim(), until: until && new Date(until).toISOString(),
-        seconds: since && String(Math.max(0, Math.ceil((Date.now() - new Date(since).getTime()) / 1000))),
-      };
-      this.filter = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
-      [this.isSearch, this.shown, this.isAtEnd] = [grep + since + until !== "", "", true];
-      this.lines.replaceChildren();
-      void this.fetch(this.filter);
-    });
+  function apply(event: Event): void {
+    event.preventDefault();
+    const values = [...new FormData(event.currentTarget as HTMLFormElement)].filter(([, value]) => value !== "");
+    isAtEnd.current = true;
+    setPaging({ run: run + 1, cursors: [] });
+    navigate(`${location.pathname}?${new URLSearchParams(values as string[][])}`.replace(/\?$/, ""), true);
   }
 
-  show({ detail }: AppState): void {
-    const names = (detail?.instances?.services ?? detail?.instances?.items ?? []).map(one => one.name);
-    if (names.join("") !== this.services.textContent)
-      this.services.replaceChildren(...names.map(name => el("option", {}, name)));
-  }
-
-  /** A search reads the whole log, so it is not repeated. */
-  async load(): Promise<void> {
-    if (!this.isSearch)
-      await this.fetch(this.filter);
-  }
-
-  private async fetch(filter: string): Promise<void> {
-    try {
-      const path = `apps/${this.app}/logs?limit=${linesShown}${filter && `&${filter}`}`;
-      let page = await unlessMissing(get<AppLogPage>(path));
-      if (!page) {
-        this.shown = "";
-        this.lines.replaceChildren(el("li", { class: "dim" }, "No log lines yet. Each build has a log under Deploys."));
-        return;
-      }
-      const items = page.items;
-      while (page.hasMore && items.length < linesShown && filter === this.filter) {
-        page = await get<AppLogPage>(`${path}&cursor=${page.cursor}`);
-        items.push(...page.items);
-      }
-      if (filter !== this.filter)
-        return;
-      const silent = page.unreachable.join(", ");
-      text(this.note, (silent && `Lines may be missing: no response from ${silent}. `)
-        + (page.hasMore ? "Later lines match too; `quil app logs` prints them all." : ""));
-      this.root.dataset.state = "ready";
-      this.showLines(this.isSearch ? items : items.slice(-linesShown));
-    } catch (error) {
-      text(this.note, describe(error));
-      this.root.dataset.state = "failed";
-    }
-  }
-
-  /** Leaves the lines alone while the user reads older ones or selects text. */
-  private showLines(items: AppLogLine[]): void {
-    const [list, selection, json] = [this.lines, getSelection(), JSON.stringify(items)];
-    if (json === this.shown)
-      return;
-    const isSelecting = selection?.isCollapsed === false && list.contains(selection.anchorNode);
-    if (isSelecting || !this.isAtEnd) {
-      this.note.append(" Paused; there are new lines. Scroll to the end and clear the selection to see them.");
-      return;
-    }
-    this.shown = json;
-    const empty = this.filter === "" ? "No log lines yet." : "No line matches.";
-    list.replaceChildren(...items.length > 0 ? items.map(row) : [el("li", { class: "dim" }, empty)]);
-    list.scrollTop = list.scrollHeight;
-  }
+  const onScroll = () => {
+    const { scrollTop, clientHeight, scrollHeight } = list.current!;
+    isAtEnd.current = scrollTop + clientHeight >= scrollHeight - 4;
+  };
+  const field = (label: string, key: string, attributes: object) =>
+    el("label", {}, label, el("input", { name: key, defaultValue: filter.get(key) ?? "", ...attributes }));
+  const services = state?.detail?.instances?.services ?? state?.detail?.instances?.items ?? [];
+  const empty = search !== "" ? "No line matches."
+    : page ? "No log lines yet." : "No log lines yet. Each build has a log under Deploys.";
+  const onInput = (event: Event) => (event.target as HTMLInputElement).value === "" && apply(event);
+  return card("Logs", "app-log",
+    el("form", { class: "log-tools", role: "search", onSubmit: apply, onInput },
+      field("Search", "text", { type: "search", placeholder: "Text in the last week" }),
+      field("Service", "service", { type: "search", placeholder: "All", list: "log-services" }),
+      field("From", "from", { type: "datetime-local" }), field("Until", "until", { type: "datetime-local" }),
+      el("button", { class: "button" }, "Find")),
+    el("datalist", { id: "log-services" }, services.map(one => el("option", {}, one.name))),
+    el("ol", { "class": "console", "tabindex": 0, "aria-label": "log lines", "ref": list, onScroll },
+      lines?.length ? lines.map(row) : el("li", { class: "dim" }, at ? empty : placeholder())),
+    el("div", { role: "status" },
+      warning(page?.unreachable.length ? `Lines may be missing: no response from ${page.unreachable.join(", ")}.` : ""),
+      warning(isPaused ? "Paused. Scroll to the end and clear the selection to see new lines." : "")),
+    isSearch && el("div", { class: "buttons" },
+      cursors.length > 0 && button("Earlier matches", () => setPaging({ run, cursors: cursors.slice(0, -1) })),
+      page?.hasMore && button("Later matches", () => setPaging({ run, cursors: [...cursors, page.cursor] }))));
 }
 
-function row(line: AppLogLine): HTMLElement {
+async function fetchLines(
+  app: string, filter: URLSearchParams, isSearch: boolean, cursor?: string): Promise<AppLogPage | undefined> {
+  const [from, until] = [filter.get("from"), filter.get("until")];
+  const values = {
+    limit: String(pageLines), grep: filter.get("text"), service: filter.get("service")?.trim(),
+    until: until && new Date(until).toISOString(),
+    seconds: from && String(Math.max(0, Math.ceil((Date.now() - new Date(from).getTime()) / 1000))),
+  };
+  const query = new URLSearchParams(Object.entries(values).filter(([, value]) => value) as string[][]);
+  const read = (after?: string) => get<AppLogPage>(
+    `apps/${app}/logs?${query}${after ? `&cursor=${encodeURIComponent(after)}` : ""}`,
+    isSearch ? searchMilliseconds : undefined);
+  let page = await unlessMissing(read(cursor));
+  const items = page?.items ?? [];
+  while (page?.hasMore && items.length < pageLines) {
+    page = await read(page.cursor);
+    items.push(...page.items);
+  }
+  return page && { ...page, items: isSearch ? items : items.slice(-pageLines) };
+}
+
+function row(line: AppLogLine): View {
   const style = line.outcome === undefined ? "" : line.outcome === "Ok" ? "dim" : "error";
   return el("li", {}, el("span", { class: "dim figure" }, `${time(line.time)} ${line.node}`),
     el("span", { class: style }, line.text, line.outcome && ` (call ${line.callId})`));

@@ -1,107 +1,70 @@
-import { Action } from "./action";
-import { post } from "./api";
+import { FunctionComponent, h } from "preact";
+import { useLayoutEffect } from "preact/hooks";
+import { Action, when } from "./action";
+import { may, post } from "./api";
 import { App } from "./app-api";
 import { DataTab } from "./app-data";
-import { BuildTab, DeploysTab } from "./app-deploys";
+import { DeploysTab } from "./app-deploys";
 import { isOpen } from "./app-history";
 import { LogsTab } from "./app-log";
 import { OverviewTab } from "./app-overview";
 import { accessOf, appBadge } from "./app-processes";
 import { SettingsTab } from "./app-settings";
-import { AppContext, AppState, fetchState, Tab } from "./app-state";
+import { AppState, fetchState, TabProps } from "./app-state";
 import { VariablesTab } from "./app-variables";
-import { Dialogs } from "./dialogs";
-import { el } from "./dom";
-import { navigate } from "./menu";
-import { badge, outsideLink, Slot } from "./widgets";
+import { useData } from "./data";
+import { buttons, Scope, withdrawDialog } from "./dialogs";
+import { all, card, el, View } from "./dom";
+import { badge, emptyState, outsideLink } from "./widgets";
 
 /** By their part of the address. */
-const tabs: Record<string, [string, new (context: AppContext) => Tab]> = {
-  "": ["Overview", OverviewTab], deploys: ["Deploys", DeploysTab], logs: ["Logs", LogsTab],
-  variables: ["Variables", VariablesTab], data: ["Data", DataTab], settings: ["Settings", SettingsTab],
+const tabs: Record<string, [string, FunctionComponent<TabProps>]> = {
+  "": ["Overview", OverviewTab], "deploys": ["Deploys", DeploysTab], "logs": ["Logs", LogsTab],
+  "variables": ["Variables", VariablesTab], "data": ["Data", DataTab], "settings": ["Settings", SettingsTab],
 };
 
-/** The page of one app. Each visit gets a new one, so a late response can reach only a page that is gone. */
-export class AppPage {
-  readonly root: HTMLElement;
-  private readonly context: AppContext;
-  private readonly summary = new Slot("app-summary", "");
-  private readonly tools = new Slot("buttons", "");
-  private readonly links = new Map<string, HTMLElement>();
-  private readonly content = el("div", { class: "app-tab" });
-  private tab?: Tab;
-  private place?: string;
-  private state?: AppState;
-  private requested = 0;
-  private applied = 0;
+/** @param parts Those of the address after the app's name. */
+export function AppPage({ name, parts: [asked = "", ...parts] }: { name: string; parts: string[] }): View {
+  const state = useData(name, () => fetchState(name), { every: 3000 }).value;
+  const [part, app] = [Object.hasOwn(tabs, asked) ? asked : "", state?.detail?.app];
+  // A dialog of this app must not act on the next one of its name.
+  useLayoutEffect(() => () => {
+    if (app && location.pathname.split("/")[2] === name)
+      withdrawDialog(`The app ${name} was removed meanwhile.`);
+  }, [app?.serial]);
+  if (state?.exists === false)
+    return noSuchApp(`There is no app named ${name}`);
+  return h(Scope.Provider, { value: name }, el("div", { class: "app-page" },
+    el("div", { class: "page-head" },
+      el("div", { class: "page-title" }, el("a", { href: "/apps" }, "Apps"), el("h1", {}, name)),
+      el("div", { class: "app-summary" }, state && summaryOf(state)),
+      el("div", { class: "buttons" }, app && buttons(actsOf(app)))),
+    el("nav", { "class": "tabs", "aria-label": `Sections of ${name}` }, Object.entries(tabs).map(([key, [title]]) =>
+      el("a", { "href": `/apps/${name}${key && `/${key}`}`, "aria-current": key === part ? "page" : undefined },
+        title))),
+    el("div", { class: "stack" }, h(tabs[part][1], { name, state, parts }))));
+}
 
-  constructor(readonly name: string, reload: () => void) {
-    const go = (path: string) => void (this.root.isConnected && navigate(path));
-    this.context = { name, dialogs: new Dialogs(name, reload), go };
-    for (const [part, [title]] of Object.entries(tabs))
-      this.links.set(part, el("a", { href: `/apps/${name}${part && `/${part}`}` }, title));
-    this.root = el("div", { class: "app-page" },
-      el("div", { class: "page-head" },
-        el("div", { class: "page-title" }, el("a", { href: "/apps" }, "Apps"), el("h1", {}, name)),
-        this.summary.root, this.tools.root),
-      el("nav", { class: "tabs", "aria-label": `Sections of ${name}` }, ...this.links.values()),
-      this.content, this.context.dialogs.root);
-  }
+export function noSuchApp(title: string): View {
+  return card("Not found", "", emptyState(title, el("a", { href: "/apps" }, "All apps"),
+    may("all") && all(" · ", el("a", { href: "/new" }, "New app"))));
+}
 
-  /** @param parts Those of the address after the app's name. */
-  async load(parts: string[]): Promise<void> {
-    this.select(parts);
-    await Promise.all([this.tab!.load?.(), this.loadState()]);
-  }
-
-  private select([asked = "", build = ""]: string[]): void {
-    const part = Object.hasOwn(tabs, asked) ? asked : "";
-    if (this.place === (this.place = `${part}/${build}`))
-      return;
-    this.context.dialogs.close();
-    this.tab = part === "deploys" && /^\d+$/.test(build) ? new BuildTab(this.context, Number(build))
-      : new tabs[part][1](this.context);
-    const hadFocus = this.content.contains(document.activeElement);
-    this.content.replaceChildren(this.tab.root);
-    this.links.forEach((link, key) => link.ariaCurrent = key === part ? "page" : null);
-    if (hadFocus)
-      this.links.get(part)!.focus();
-    // The fetch that follows reports a failure.
-    if (this.state)
-      Promise.resolve(this.tab.show(this.state)).catch(() => undefined);
-  }
-
-  private async loadState(): Promise<void> {
-    const request = ++this.requested;
-    const state = await fetchState(this.name);
-    if (request < this.applied || !this.root.isConnected)
-      return;
-    [this.applied, this.state] = [request, state];
-    this.showHead(state);
-    await this.tab!.show(state);
-  }
-
-  private showHead({ detail, deploys, source }: AppState): void {
-    const app = detail?.app;
-    const isBuilding = deploys.some(({ build }) => build && isOpen(build) && !build.isPlan);
-    const parent = source?.previewOf;
-    const parts = app ? [appBadge(app), badge(accessOf(app)), app.url && outsideLink(app.url)]
-      : [badge("Not deployed yet", isBuilding ? "busy" : "plain")];
-    if (app?.pool)
-      parts.push(el("span", { class: "dim" }, `Runs in the pool ${app.pool}`));
-    if (parent)
-      parts.push(el("span", { class: "dim" }, "Preview of ", el("a", { href: `/apps/${parent}` }, parent)));
-    this.summary.draw(parts.map(one => one instanceof Element && one.outerHTML), () => parts);
-    const acts = app ? actsOf(app) : [];
-    this.tools.draw(acts, () => this.context.dialogs.buttons(acts));
-  }
+function summaryOf({ detail, deploys, source, store }: AppState): View {
+  const [app, parent] = [detail?.app, source?.previewOf];
+  const isBuilding = deploys.some(({ build }) => build && isOpen(build) && !build.isPlan);
+  return all(
+    app ? all(appBadge(app), badge(accessOf(app)), app.url && outsideLink(app.url))
+      : store && deploys.length === 0 ? badge("Removed") : badge("Not deployed yet", isBuilding ? "busy" : "plain"),
+    app?.pool && el("span", { class: "dim" }, `Runs in the pool ${app.pool}`),
+    parent && el("span", { class: "dim" }, "Preview of ", el("a", { href: `/apps/${parent}` }, parent)));
 }
 
 function actsOf({ name, isDisabled, formation }: App): Action[] {
   if (isDisabled)
     return [{ name: "Enable", isPrimary: true, done: "The app is enabled.", run: () => post(`apps/${name}/enable`) }];
-  return !formation ? [] : [{
+  return when(formation, {
     name: "Restart", needs: "deploy", help: "All its instances are replaced.", done: "The app has restarted.",
     run: () => post(`apps/${name}/restart`),
-  }];
+  });
 }

@@ -1,6 +1,6 @@
 import { post } from "./api";
-import { App, AppDetail, AppFormation, AppInstance } from "./app-api";
-import { el } from "./dom";
+import { App, AppFormation, AppInstance } from "./app-api";
+import { Child, el, state as dotted, View } from "./dom";
 import { bytes, group, time } from "./format";
 import { Listing } from "./service-card";
 import { stateOfApp } from "./verdicts";
@@ -11,14 +11,14 @@ const dots: Record<string, string> = {
   running: "running", ready: "running", replicating: "running", healthy: "running", listening: "running",
   deploying: "busy", releasing: "busy", starting: "starting", degraded: "starting", waiting: "starting",
   down: "failed", failed: "failed", failing: "failed", crashed: "failed", declined: "failed",
-  unhealthy: "failed", restarting: "failed", closed: "failed",
+  unhealthy: "failed", restarting: "failed", closed: "failed", unreachable: "failed",
 };
 
 const tones: Record<string, Tone> = {
   running: "good", deploying: "busy", degraded: "warn", disabled: "warn", down: "bad", failed: "bad",
 };
 
-export function appBadge(app: App): HTMLElement {
+export function appBadge(app: App): View {
   const state = stateOfApp(app);
   return badge(state[0].toUpperCase() + state.slice(1), tones[state]);
 }
@@ -27,11 +27,9 @@ export const accessOf = (app: App) => app.hasPassword ? "Password" : app.isPubli
 
 export const within = (name: string, prefix: string) => prefix === "" ? name : `${name}/${prefix}`;
 
-export function stateLabel(state: string): HTMLElement {
-  return el("span", { class: "figure" }, el("span", { class: `dot ${dots[state] ?? ""}` }), state);
-}
+export const stateLabel = (state: string) => dotted(state, dots[state]);
 
-export function errorCell(error?: string): HTMLElement | string {
+export function errorCell(error?: string): Child {
   return error ? el("span", { class: "error" }, error) : "–";
 }
 
@@ -39,18 +37,18 @@ export function formationText({ state, ready, wanted }: AppFormation): string {
   return wanted === 0 ? state : `${ready} of ${wanted} instances`;
 }
 
-export function instancesOf(app: string, detail: () => AppDetail): Listing<AppInstance> {
+export function instancesOf(app: string, instances: AppInstance[]): Listing<AppInstance> {
+  const types = instances.filter(one => !one.state.startsWith("stop")).map(one => one.name.split(".")[0]);
+  const first = types.includes("web") ? "web" : types.at(0) ?? "web";
   return {
     title: "Instances", empty: "No instance is running.",
     columns: ["instance", "state", "node", "version", "since", "restarts", "memory", "latest error"],
-    from: async () => [detail().instances?.items ?? [], undefined],
     cells: one => [
       one.name, stateLabel(one.state), one.node ?? "–", one.version, time(one.since), group(one.restarts),
       one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
     ],
-    acts: () => [],
     add: {
-      name: "Scale", fields: { "Process type": "web", "Instances": "1" },
+      name: "Scale", fields: { "Process type": first, "Instances": String(types.filter(one => one === first).length) },
       run: async (type, count) => {
         if (!/^\d{1,4}$/.test(count))
           throw new Error("The number of instances must be a whole number.");

@@ -1,7 +1,7 @@
 /** The rows of an app's settings, and the fields that several forms share. */
 import { Action, Field } from "./action";
-import { Dialogs } from "./dialogs";
-import { Child, el, withCode } from "./dom";
+import { buttons } from "./dialogs";
+import { Child, el, View, withCode } from "./dom";
 
 export interface Setting { name: string; value?: Child; hint?: string; acts?: Action[] }
 
@@ -12,11 +12,11 @@ export const flagsIn = (lines: string) =>
   lines.split("\n").map(one => one.trim()).filter(Boolean).map(one => `--${one.replace(/^-+/, "")}`);
 
 /** Leaves out the rows that have neither a value nor a hint. */
-export function settingRows(dialogs: Dialogs, rows: Setting[]): HTMLElement {
+export function settingRows(rows: Setting[]): View {
   return el("ul", { class: "rows" }, ...rows.filter(row => row.value || row.hint).map(row =>
-    el("li", { class: "setting" }, el("b", {}, row.name),
+    el("li", { class: "setting", key: row.name }, el("b", {}, row.name),
       el("div", {}, row.value, row.hint && el("p", { class: "hint" }, ...withCode(row.hint))),
-      el("div", { class: "buttons" }, ...dialogs.buttons(row.acts ?? [], row.name)))));
+      el("div", { class: "buttons" }, buttons(row.acts ?? [], row.name)))));
 }
 
 export function nameField(app: string): Record<string, Field> {

@@ -1,11 +1,11 @@
 /** The settings of an app's source, builds and previews. */
-import { Action, Field } from "./action";
+import { Action, Field, FieldOptions } from "./action";
 import { get, post } from "./api";
 import { Build, Source } from "./app-api";
 import { planView, startPlan } from "./app-builds";
 import { flagsIn, Setting, words } from "./app-setting-rows";
-import { AppContext, buildsOf } from "./app-state";
-import { el, note, withCode } from "./dom";
+import { buildsOf } from "./app-state";
+import { el, note, View, withCode } from "./dom";
 import { parseVariables } from "./env-file";
 import { copyable } from "./widgets";
 
@@ -20,7 +20,7 @@ export const gitFields: Record<string, Field> = {
 export const pathField = (value = ""): Field =>
   ({ value, example: "apps/shop", hint: "Only if the app is not at the root of the repository." });
 
-export const flagsField = (lines = ""): Field =>
+export const flagsField = (lines = ""): FieldOptions =>
   ({ lines, example: "volume=/data", hint: "Options of `quil app deploy`, one in each line." });
 
 export const changeSource = (app: string, body: object) => post<Source>(`apps/${app}/source`, body);
@@ -39,28 +39,27 @@ export async function connect(app: string, settings: object): Promise<{ source: 
   throw new Error(source.problem ?? "No member has read the repository yet.");
 }
 
-export function webhookOf({ hookUrl, hookSecret }: Source): HTMLElement {
+export function webhookOf({ hookUrl, hookSecret }: Source): View {
   return el("div", { class: "webhook" },
     note("Add this webhook to the repository, or commits wait up to five minutes."),
     el("b", {}, "URL"), copyable(hookUrl ?? "", "the webhook's URL"),
     el("b", {}, "Secret"), copyable(hookSecret ?? "", "the webhook's secret"));
 }
 
-export function pushSteps({ pushUrl, branch }: Source): HTMLElement[] {
+export function pushSteps({ pushUrl, branch }: Source): View[] {
   return [
     note("Run this in your project's folder. The build then appears on this page."),
-    copyable(`git remote add quil ${pushUrl}\ngit push quil ${branch ?? "main"}`, "the commands"),
+    copyable(`git remote add quil ${pushUrl}\ngit push quil HEAD:refs/heads/${branch ?? "main"}`, "the commands"),
     el("p", { class: "dim" }, ...withCode("Git asks for a login. Any user name works, and the password is an admin "
       + "token, such as that of `quil admin-token create me --scope all`.")),
   ];
 }
 
-export function sourceRows(context: AppContext, source: Source): Setting[] {
-  const app = context.name;
+export function sourceRows(app: string, source: Source): Setting[] {
   const resume: Action = { name: "Resume", run: () => changeSource(app, { resumes: true }) };
   return [
     { name: "Push to", value: source.pushUrl && copyable(source.pushUrl, "the address for pushes") },
-    { name: "Compose file", value: source.compose && "Kept here", acts: [editing(context, source)] },
+    { name: "Compose file", value: source.compose && "Kept here", acts: [editing(app, source)] },
     { name: "Repository", value: source.repository ?? "None is connected", acts: repositoryActs(app, source) },
     {
       name: "Problem", acts: [resume],
@@ -70,11 +69,11 @@ export function sourceRows(context: AppContext, source: Source): Setting[] {
   ];
 }
 
-function editing({ name, go }: AppContext, source: Source): Action {
+function editing(name: string, source: Source): Action {
   return {
     name: "Edit", title: "Edit the Compose file", submit: "Show the plan", staysOpen: true,
     fields: { "Compose file": { lines: source.compose ?? "", isRequired: true } },
-    run: async compose => planView(await startPlan(name, [], compose), go),
+    run: async compose => planView(await startPlan(name, [], compose)),
   };
 }
 
@@ -89,7 +88,8 @@ function repositoryActs(app: string, source: Source): Action[] {
   return [
     { name: "Webhook", run: async () => webhookOf(source) },
     {
-      name: "New token", fields: { "Read-only token": { secret: true } }, submit: "Save", done: "The token is saved.",
+      name: "New token", fields: { "Read-only token": { secret: true, isRequired: true } },
+      submit: "Save", done: "The token is saved.",
       run: token => changeSource(app, { repository: source.repository, token }),
     },
     {
@@ -118,9 +118,16 @@ function buildRows(app: string, { branch, path, flags, logins }: Source): Settin
   }, {
     name: "Registry logins", value: logins.join(", ") || "None",
     acts: [
-      saving("Add", "Add a login", loginFields, (host, user, key) => ({ logins: { [host]: `${user}:${key}` } })),
+      saving("Add", "Add a login", loginFields, (host, user, key) => {
+        if (logins.includes(host))
+          throw new Error(`There is a login for ${host}. Remove that one first.`);
+        return { logins: { [host]: `${user}:${key}` } };
+      }),
       ...logins.length === 0 ? []
-        : [saving("Remove", "Remove a login", { Registry: logins }, host => ({ logins: { [host]: null } }))],
+        : [{
+          ...saving("Remove", "Remove a login", { Registry: logins }, host => ({ logins: { [host]: null } })),
+          warning: "Its password is lost, and builds can no longer pull that registry's private images.",
+        }],
     ],
   }];
 }

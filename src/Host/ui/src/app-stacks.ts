@@ -1,15 +1,14 @@
 import { post } from "./api";
-import { AppDetail, AppPort, AppPortNode, AppSchedule, AppService } from "./app-api";
+import { AppPort, AppPortNode, AppSchedule, AppService } from "./app-api";
 import { errorCell, stateLabel } from "./app-processes";
 import { el } from "./dom";
 import { bytes, group, time } from "./format";
 import { Listing } from "./service-card";
 
-export function servicesOf(app: string, detail: () => AppDetail): Listing<AppService> {
+export function servicesOf(app: string): Listing<AppService> {
   return {
     title: "Services", empty: "No services.",
     columns: ["service", "state", "image", "ports", "started", "restarts", "memory", "latest error"],
-    from: async () => [detail().instances?.services ?? [], undefined],
     cells: one => [
       el("span", { class: "figure" }, one.name), stateLabel(one.state), el("div", { class: "app-image" }, one.image),
       one.ports.join(", ") || "–", one.started ? time(one.started) : "–",
@@ -22,29 +21,21 @@ export function servicesOf(app: string, detail: () => AppDetail): Listing<AppSer
   };
 }
 
-export function portsOf(detail: () => AppDetail): Listing<AppPort & AppPortNode> {
-  return {
-    title: "TCP ports", empty: "No node listens.",
-    columns: ["port", "target", "node", "state", "address", "open", "total", "failed", "latest error"],
-    from: async () => [(detail().ports ?? []).flatMap(port => port.nodes.map(on => ({ ...port, ...on }))), undefined],
-    cells: one => [
-      String(one.port), one.target, one.node, stateLabel(one.state), one.address ?? "–",
-      group(one.open), group(one.total), group(one.failed), errorCell(one.problem ?? one.lastFailure),
-    ],
-    acts: () => [],
-  };
-}
+export const ports: Listing<AppPort & AppPortNode> = {
+  title: "TCP ports", empty: "No node listens.",
+  columns: ["port", "target", "node", "state", "address", "open", "total", "failed", "latest error"],
+  cells: one => [
+    String(one.port), one.target, one.node, stateLabel(one.state), one.address ?? "–",
+    group(one.open), group(one.total), group(one.failed), errorCell(one.problem ?? one.lastFailure),
+  ],
+};
 
-export function schedulesOf(detail: () => AppDetail): Listing<AppSchedule> {
-  return {
-    title: "Scheduled commands", empty: "No scheduled commands.",
-    columns: ["schedule", "command", "state", "next", "last", "runs", "failed", "skipped", "latest error"],
-    from: async () => [detail().schedules ?? [], undefined],
-    cells: one => [
-      one.schedule, el("code", {}, one.service ? `${one.service}: ${one.command}` : one.command), stateLabel(one.state),
-      one.next ? time(one.next) : "–", one.ended ? time(one.ended) : "–",
-      group(one.runs), group(one.failures), group(one.skips), errorCell(one.error),
-    ],
-    acts: () => [],
-  };
-}
+export const schedules: Listing<AppSchedule> = {
+  title: "Scheduled commands", empty: "No scheduled commands.",
+  columns: ["schedule", "command", "state", "next", "last", "runs", "failed", "skipped", "latest error"],
+  cells: one => [
+    one.schedule, el("code", {}, one.service ? `${one.service}: ${one.command}` : one.command), stateLabel(one.state),
+    one.next ? time(one.next) : "–", one.ended ? time(one.ended) : "–",
+    group(one.runs), group(one.failures), group(one.skips), errorCell(one.error),
+  ],
+};

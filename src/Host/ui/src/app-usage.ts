@@ -1,6 +1,8 @@
-import { describe, get } from "./api";
-import { TimeChart } from "./chart";
-import { el, text } from "./dom";
+import { useState } from "preact/hooks";
+import { get, unlessMissing } from "./api";
+import { timeChart } from "./chart";
+import { useData } from "./data";
+import { Child, el, View } from "./dom";
 import { section } from "./widgets";
 
 interface Point {
@@ -11,7 +13,6 @@ interface Point {
 interface Metrics { points: Point[]; marks: { time: string; kind: string }[] }
 
 const periods = { week: 7 * 24 * 60, day: 24 * 60, hour: 60 };
-const reloadMilliseconds = 60_000;
 
 const plots: Record<string, (point: Point) => number | undefined> = {
   "Processor, % of a core": point => 100 * point.cores,
@@ -22,65 +23,25 @@ const plots: Record<string, (point: Point) => number | undefined> = {
   "Slowest request, ms": point => point.maxMilliseconds,
 };
 
-/** Plots of what an app has used and served on all servers, with its deploys and failovers. */
-export class AppUsage {
-  private readonly charts = Object.entries(plots).map(([title, value]) => ({ chart: new TimeChart(title), value }));
-  private readonly period = el("select", { "aria-label": "period" },
-    ...Object.entries(periods).map(([name, minutes]) => el("option", { value: String(minutes) }, `last ${name}`)));
-  private readonly note = el("p", { class: "warn", role: "status" });
-  readonly root: HTMLElement;
-  private loadedAt = -Infinity;
-  private isChosen = false;
+const seconds = ({ time }: { time: string }) => Date.parse(time) / 1000;
 
-  constructor(private readonly app: string, counts: HTMLElement) {
-    const marks = ["deploy", "failover"].map(kind => el("span", { class: `usage-mark ${kind}` }, kind));
-    this.root = section("Usage", [...marks, this.period], counts,
-      el("div", { class: "usage-plots" }, ...this.charts.map(one => one.chart.root)), this.note);
-    this.period.addEventListener("change", () => {
-      this.isChosen = true;
-      void this.fetch();
-    });
-  }
-
-  /** Begins with the shortest period that covers the life of a young app. */
-  fitTo(firstDeploy?: string): void {
-    if (this.isChosen || firstDeploy === undefined)
-      return;
-    this.isChosen = true;
-    const minutes = (Date.now() - Date.parse(firstDeploy)) / 60_000;
-    const fitting = Object.values(periods).findLast(one => one > minutes) ?? periods.week;
-    if (this.period.value !== (this.period.value = String(fitting)))
-      void this.fetch();
-  }
-
-  /** There is only one new sample a minute. */
-  async load(): Promise<void> {
-    if (performance.now() - this.loadedAt >= reloadMilliseconds)
-      await this.fetch();
-  }
-
-  private async fetch(): Promise<void> {
-    const minutes = this.period.value;
-    try {
-      const metrics = await get<Metrics>(`apps/${this.app}/metrics?minutes=${minutes}`);
-      if (minutes === this.period.value)
-        this.show(metrics);
-    } catch (error) {
-      text(this.note, describe(error));
-      this.root.dataset.state = "failed";
-    }
-  }
-
-  private show({ points, marks }: Metrics): void {
-    const lines = marks.map(mark => ({ at: seconds(mark), isFailure: mark.kind !== "deploy" }));
-    for (const { chart, value } of this.charts)
-      chart.set(points.map(seconds), points.map(point => value(point) ?? null), lines);
-    text(this.note, "");
-    this.root.dataset.state = "ready";
-    this.loadedAt = performance.now();
-  }
-}
-
-function seconds({ time }: { time: string }): number {
-  return Date.parse(time) / 1000;
+/** Plots of what an app has used and served on all servers, with its deploys and failovers. They begin with the
+ * shortest period that covers the life of a young app.
+ * @param born The time of its oldest version. */
+export function AppUsage({ name, born, children }: { name: string; born?: string; children?: Child }): View {
+  const [chosen, choose] = useState<number>();
+  const life = born ? (Date.now() - Date.parse(born)) / 60_000 : 0;
+  const minutes = chosen ?? Object.values(periods).findLast(one => one > life) ?? periods.week;
+  const path = `apps/${name}/metrics?minutes=${minutes}`;
+  // There is only one new sample a minute.
+  const { points, marks = [] } =
+    useData(path, () => unlessMissing(get<Metrics>(path)), { every: 60_000, revision: born }).value ?? {};
+  const lines = marks.map(mark => ({ at: seconds(mark), isFailure: mark.kind !== "deploy" }));
+  const onChange = (event: Event) => choose(Number((event.target as HTMLSelectElement).value));
+  return section("Usage", [
+    ...["deploy", "failover"].map(kind => el("span", { class: `usage-mark ${kind}` }, kind)),
+    el("select", { "aria-label": "period", "value": minutes, onChange },
+      Object.entries(periods).map(([period, value]) => el("option", { value }, `last ${period}`))),
+  ], children, el("div", { class: "usage-plots" }, Object.entries(plots).map(([title, value]) =>
+    timeChart(title, points && [points.map(seconds), points.map(point => value(point) ?? null)], lines))));
 }

@@ -1,126 +1,112 @@
+/** The parts from which all pages are built. */
+import { ComponentChildren, Fragment, h, isValidElement, JSX, toChildArray } from "preact";
+import { useContext, useLayoutEffect, useRef } from "preact/hooks";
+import { Stale } from "./data";
 import { group, quil } from "./format";
 
-export type Child = Node | string | number | null | undefined | false;
+export type View = JSX.Element;
+export type Child = ComponentChildren;
+
+/** The cells of a row, or those with the attributes of its element. Without a key, its first cell identifies it. */
+export type Row = Child[] | { cells: Child[]; key?: string; [attribute: string]: unknown };
 
 /** A number or a time, with an optional unit. Such a cell is never wrapped. */
 const figure = /^[\d\u00a0.:-]{1,24}( \w{1,3})?$/;
 
-/** Creates an element. Strings become text nodes, so untrusted names are never parsed as HTML. */
-export function el<K extends keyof HTMLElementTagNameMap>(
-  tag: K, attributes: Record<string, string> = {}, ...children: Child[]): HTMLElementTagNameMap[K] {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) {
-    // The page's security policy forbids style attributes, but not styles set by script.
-    if (name === "style")
-      element.style.cssText = value;
-    else
-      element.setAttribute(name, value);
-  }
-  append(element, children);
-  return element;
+/** Describes an element. Strings become text nodes, so untrusted names are never parsed as HTML. */
+export function el(tag: string, attributes: Record<string, unknown> = {}, ...children: Child[]): View {
+  return h(tag, attributes, ...children);
 }
 
-export function svg(tag: string, attributes: Record<string, string>, ...children: Child[]): SVGElement {
-  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [name, value] of Object.entries(attributes))
-    element.setAttribute(name, value);
-  append(element, children);
-  return element;
+export const all = (...children: Child[]): View => h(Fragment, null, ...children);
+
+export function textOf(content: Child): string {
+  return toChildArray(content).map(one => isValidElement(one) ? textOf(one.props.children) : String(one)).join("");
 }
 
-export function text(element: Element, value: string): void {
-  if (element.textContent !== value)
-    element.textContent = value;
+/** A button that changes only the view. Whatever asks the node for a change is an Action. */
+export function button(label: Child, onClick: () => void, attributes: Record<string, unknown> = {}): View {
+  return el("button", { type: "button", class: "button", onClick, ...attributes }, label);
 }
 
-/** Shows a number on one line; the style sheet shrinks the font to fit its length. */
-export function number(element: HTMLElement, value: string): void {
-  text(element, value);
-  element.style.setProperty("--chars", String(value.length));
+/** A number on one line; the style sheet shrinks the font to fit its length. */
+export function fitted(tag: string, attributes: Record<string, unknown>, value = "–"): View {
+  return el(tag, { ...attributes, style: `--chars: ${value.length}` }, value);
 }
 
-/** Labels each cell with its column, for phones, where the table header is hidden. */
-export function labelled(row: HTMLElement, columns: readonly string[]): HTMLElement {
-  [...row.children].forEach((cell, at) => (cell as HTMLElement).dataset.column = columns[at]);
-  return row;
-}
-
-export function card(title: string, className: string, ...children: Child[]): HTMLElement {
+export function card(title: string, className: string, ...children: Child[]): View {
   return el("section", { class: `card ${className}` }, el("h2", {}, title), ...children);
 }
 
-/** A label above a number that can be changed. */
-export function stat(label: string): { root: HTMLElement; set(value: string, title?: string): void } {
-  const value = el("b", {}, "–");
-  const root = el("div", { class: "stat" }, el("span", {}, label), value);
-  return {
-    root,
-    set(next, title) {
-      number(value, next);
-      if (title !== undefined)
-        value.title = title;
-    },
-  };
-}
+export const note = (content: string) => el("p", { class: "dim" }, ...withCode(content));
 
-export function note(content: string): HTMLElement {
-  return el("p", { class: "dim" }, content);
-}
+export const warning = (content?: string) => content && el("p", { class: "warn" }, ...withCode(content));
 
-export function stats(values: Record<string, string>): HTMLElement {
-  return el("div", { class: "stats" }, ...Object.entries(values).map(([label, value]) => {
-    const one = stat(label);
-    one.set(value);
-    return one.root;
+/** Numbers below their labels, each with an optional tooltip. */
+export function stats(values: Record<string, string | undefined | [string, string]>): View {
+  return el("div", { class: "stats" }, Object.entries(values).map(([label, value]) => {
+    const [text, title] = [value].flat();
+    return el("div", { class: "stat", key: label }, el("span", {}, label), fitted("b", { title }, text));
   }));
 }
 
+export function facts(rows: string[][]): View {
+  return el("dl", {}, rows.map(([name, value]) => all(el("dt", {}, name), el("dd", {}, value))));
+}
+
 /** Shows the parts between backticks as code. */
-export function withCode(sentence: string): (string | HTMLElement)[] {
+export function withCode(sentence: string): Child[] {
   return sentence.split("`").map((part, index) => index % 2 === 0 ? part : el("code", {}, part));
 }
 
 /** An amount in QUIL, with the exact units as a tooltip. */
-export function amount(units: string): HTMLElement {
-  return el("span", { class: "figure", title: `${group(units)} units` }, quil(units));
-}
+export const amount = (units: string) => el("span", { class: "figure", title: `${group(units)} units` }, quil(units));
 
 /** Stands in for data that has not arrived. The style sheet shows the text that matches the state of the page. */
-export function placeholder(): HTMLElement {
+export function placeholder(): View {
   return el("span", { class: "placeholder" }, el("span", {}, "Loading…"), el("span", {}, "Not available."));
 }
 
-export function messageRow(columns: number, message: Child = placeholder()): HTMLElement {
-  return el("tr", { class: "empty" }, el("td", { colspan: String(columns) }, message));
+/** A statement about the present, which old data does not allow. */
+export const verdict = (...children: Child[]) => h(Verdict, null, ...children);
+
+function Verdict({ children }: { children?: Child }): Child {
+  return useContext(Stale) ? el("span", { class: "dim" }, "Unknown, because the data is old.") : children;
 }
 
-/** A table that shows a placeholder until `rows` is first called, and the text `empty` if there are no rows. */
-export function table(
-  columns: string[], empty: string, className = ""): { root: HTMLElement; rows(next: Child[][]): void } {
-  const body = el("tbody", {}, messageRow(columns.length));
-  const head = el("tr");
-  for (const column of columns)
-    head.append(el("th", {}, column));
-  return {
-    root: el("div", { class: "scroll" }, el("table", { class: className }, el("thead", {}, head), body)),
-    rows(next) {
-      if (next.length === 0) {
-        body.replaceChildren(messageRow(columns.length, empty));
-        return;
-      }
-      body.replaceChildren(...next.map(cells => {
-        const row = el("tr");
-        for (const cell of cells)
-          row.append(el("td", figure.test(String(cell)) ? { class: "figure" } : {}, cell));
-        return labelled(row, columns);
-      }));
-    },
-  };
+/** A state with a coloured dot. With old data it is grey, and in the past tense. */
+export const state = (label: string, dot = "") => h(State, { dot }, label);
+
+function State({ dot, children }: { dot: string; children?: Child }): View {
+  const isStale = useContext(Stale);
+  return el("span", { class: "figure" }, el("span", { class: `dot ${isStale ? "" : dot}` }),
+    isStale && "last seen: ", children);
 }
 
-function append(element: Element, children: Child[]): void {
-  for (const child of children) {
-    if (child !== null && child !== undefined && child !== false)
-      element.append(child instanceof Node ? child : String(child));
-  }
+/** @param rows Undefined until they have arrived. */
+export function table(columns: string[], rows: Row[] | undefined, empty: string, className = "", head?: Child): View {
+  const seen = new Map<string, number>();
+  const body = rows?.map(row => {
+    const { cells, key = textOf(cells[0]), ...attributes } = Array.isArray(row) ? { cells: row, key: undefined } : row;
+    seen.set(key, (seen.get(key) ?? 0) + 1);
+    // A phone hides the header, and shows each cell below the name of its column.
+    return el("tr", { ...attributes, key: `${seen.get(key)} ${key}` }, cells.map((cell, at) => el("td", {
+      "data-column": columns[at], class: typeof cell !== "object" && figure.test(String(cell)) ? "figure" : undefined,
+    }, cell === "" ? undefined : cell)));
+  });
+  const message = el("tr", { class: "empty" },
+    el("td", { colspan: columns.length }, rows ? verdict(...withCode(empty)) : placeholder()));
+  return el("div", { class: "scroll", tabindex: 0 }, el("table", { class: className },
+    el("thead", {}, el("tr", {}, head ?? columns.map(column => el(column ? "th" : "td", {}, column)))),
+    el("tbody", {}, body?.length ? body : message)));
+}
+
+/** Scrolls the details of a selection into sight, when it is made and when they have arrived. */
+export function useReveal(selection: string, hasArrived: boolean) {
+  const element = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    if (selection !== "")
+      element.current?.scrollIntoView({ block: "nearest" });
+  }, [selection, hasArrived]);
+  return element;
 }

@@ -1,33 +1,36 @@
-import { get } from "./api";
-import { card, el, note, table } from "./dom";
+import { useGet } from "./data";
+import { card, el, note, Row, state, table, View, withCode } from "./dom";
 import { time } from "./format";
 
-interface NetworkEvent { time: string; state: string; kind: string; message: string; fix: string }
+interface NetworkEvent {
+  time: string; state: string; kind: string; subject: string; message: string; fix: string; isRecovering?: boolean;
+}
 
 const eventsShown = 200;
 
-/** The network's open incidents, and what has happened. */
-export class Events {
-  private readonly open = table(["since", "kind", "cause", "remedy"], "No incident is open.");
-  private readonly history = table(["time", "kind", "event", "remedy"], "Nothing has happened yet.");
-  readonly root = el("main", { class: "network-events" }, card("Open incidents", "", this.open.root),
-    card("History", "", this.history.root, note("To get these as messages, see `quil notify add`.")));
-  private shown = "";
-
-  async load(): Promise<void> {
-    const events = await get<{ items: NetworkEvent[]; open: NetworkEvent[] }>(`network-events?limit=${eventsShown}`);
-    // New rows would clear the selection of someone who copies a remedy.
-    if (this.shown === JSON.stringify(events))
-      return;
-    this.shown = JSON.stringify(events);
-    this.open.rows(events.open.map(row));
-    this.history.rows(events.items.toReversed().map(row));
-  }
+/** The network's incidents, and what has happened. */
+export function Events(): View {
+  const { items, open = [], pending = [] } =
+    useGet<Record<string, NetworkEvent[] | undefined>>(`network-events?limit=${eventsShown}`).value ?? {};
+  const incidents = items && [...open.map(one => incident(one, false)), ...pending.map(one => incident(one, true))];
+  return el("main", { class: "network-events" },
+    card("Open incidents", "", table(["state", "since", "kind", "cause", "remedy"], incidents, "No incident is open."),
+      pending.length > 0 && note("What is pending becomes an incident, and is sent to you, if it lasts a minute.")),
+    card("History", "",
+      table(["time", "kind", "event", "remedy"], items?.toReversed().map(past), "Nothing has happened yet."),
+      note("To get these as messages, see `quil notify add`.")));
 }
 
-function row(event: NetworkEvent): (string | Node)[] {
-  const isResolved = event.state === "resolved";
-  const dot = isResolved ? "running" : event.fix === "" ? "" : "failed";
-  return [time(event.time), el("span", { class: "figure" }, el("span", { class: `dot ${dot}` }), event.kind),
-    `${isResolved ? "Resolved: " : ""}${event.message}`, event.fix || "–"];
+function incident({ kind, subject, message, fix, isRecovering, ...event }: NetworkEvent, isPending: boolean): Row {
+  const [label, dot] = isPending ? ["pending", "starting"] : isRecovering ? ["recovering", "busy"] : ["open", "failed"];
+  const remedy = isRecovering ? "None. The cause is gone, and the incident ends if it stays so for two minutes." : fix;
+  return {
+    key: `${kind}/${subject}`,
+    cells: [state(label, dot), isPending ? "–" : time(event.time), kind, withCode(message), withCode(remedy)],
+  };
+}
+
+function past(event: NetworkEvent): Row {
+  const prefix = { opened: "Opened: ", resolved: "Resolved: " }[event.state] ?? "";
+  return [time(event.time), event.kind, withCode(prefix + event.message), withCode(event.fix || "–")];
 }

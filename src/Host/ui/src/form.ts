@@ -1,58 +1,94 @@
-import { Action, Field, Input, inputOf, valueOf } from "./action";
-import { ApiError, describe } from "./api";
-import { el, withCode } from "./dom";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Action, Field, FieldOptions, isRepeat, pending, perform, progress } from "./action";
+import { describe } from "./api";
+import { Child, el, View, withCode } from "./dom";
 
-let fieldCount = 0;
+interface Props {
+  act: Action;
+  /** See `perform`. */
+  id?: string;
+  /** Whether the rare fields must be seen. */
+  showsAll?: boolean;
+  onStart?(): void;
+  onEnd?(result: unknown, failure?: string): void;
+  /** Further buttons. */
+  children?: Child;
+}
+
+type Input = HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement;
 
 /** The form of an action. After a failure it keeps its values, so that they can be corrected. */
-export class Form {
-  readonly root: HTMLFormElement;
-  private readonly inputs: Input[];
-  private readonly trouble = el("p", { class: "form-trouble", role: "alert" });
-  private readonly submit: HTMLButtonElement;
+export function Form({ act, id, showsAll, onStart, onEnd, children }: Props): View {
+  const [own, [trouble, setTrouble], alert] = [useId(), useState(""), useRef<HTMLElement>(null)];
+  const [isPending, step] = [pending.use().includes(id ?? own), progress.use()];
+  const fields = Object.entries(act.fields ?? {})
+    .map(([label, field], at) => ({ label, id: `${own}-${at}`, options: optionsOf(field) }));
+  useLayoutEffect(() => void (trouble && alert.current?.scrollIntoView({ block: "nearest" })), [trouble]);
 
-  constructor(
-    private readonly act: Action, private readonly onEnd: (result: unknown, failure?: string) => void,
-    ...buttons: HTMLElement[]) {
-    const fields = Object.entries(act.fields ?? {}).map(([label, field]) => fieldOf(label, field));
-    this.inputs = fields.map(one => one.input);
-    this.submit = el("button", { type: "submit", class: act.warning ? "button grave" : "button primary" },
-      act.submit ?? act.name);
-    this.root = el("form", { class: "form" }, ...fields.map(one => one.root), this.trouble,
-      el("div", { class: "buttons" }, this.submit, ...buttons));
-    this.root.addEventListener("submit", event => {
-      event.preventDefault();
-      if (this.submit.ariaDisabled !== "true")
-        void this.run();
-    });
-  }
-
-  /** The button is not disabled meanwhile, because it would lose the focus. */
-  private async run(): Promise<void> {
-    this.submit.ariaDisabled = "true";
-    this.trouble.replaceChildren();
+  async function onSubmit(event: Event): Promise<void> {
+    event.preventDefault();
+    if (pending.value.includes(id ?? own))
+      return;
+    const values = fields.map(one => valueOf(document.getElementById(one.id) as Input));
+    setTrouble("");
+    onStart?.();
     try {
-      this.onEnd(await this.act.run(...this.inputs.map(valueOf)));
+      const result = await perform(id ?? own, () => act.run(...values));
+      onEnd?.(result);
     } catch (error) {
-      this.trouble.replaceChildren(...withCode(messageOf(error)));
-      this.trouble.scrollIntoView({ block: "nearest" });
-      this.onEnd(undefined, messageOf(error));
+      setTrouble(describe(error));
+      onEnd?.(undefined, describe(error));
     }
-    this.submit.ariaDisabled = null;
   }
+
+  const rare = fields.filter(one => one.options.isRare);
+  // The button is not disabled while it waits, because it would lose the focus.
+  const submit = el("button", {
+    type: "submit", class: act.warning ? "button grave" : "button primary", "aria-disabled": isPending || undefined,
+    onClick: (event: Event) => isRepeat(event) && event.preventDefault(),
+  }, act.submit ?? act.name);
+  return el("form", { class: "form", onSubmit }, fields.filter(one => !one.options.isRare).map(fieldOf),
+    rare.length > 0 && el("details", { open: showsAll }, el("summary", {}, "More options"), rare.map(fieldOf)),
+    el("p", { class: "form-trouble", role: "alert", ref: alert }, trouble && withCode(trouble)),
+    el("div", { class: "buttons" }, submit, children, isPending && el("span", { class: "dim" }, step)));
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof ApiError || error instanceof TypeError ? describe(error) : (error as Error).message;
+function optionsOf(field: Field): FieldOptions {
+  return typeof field === "string" ? { value: field }
+    : Array.isArray(field) ? { choices: Object.fromEntries(field.map(one => [one, one])) } : field;
 }
 
-function fieldOf(label: string, field: Field): { root: HTMLElement; input: Input } {
-  const input = inputOf(field);
-  const hint = typeof field === "object" && "hint" in field ? field.hint : undefined;
-  input.id = `field-${++fieldCount}`;
-  if (hint)
-    input.setAttribute("aria-describedby", `${input.id}-hint`);
-  const root = el("div", { class: `field ${input.type}` }, el("label", { for: input.id }, label), input,
-    hint && el("p", { id: `${input.id}-hint`, class: "hint" }, ...withCode(hint)));
-  return { root, input };
+function fieldOf({ label, id, options }: { label: string; id: string; options: FieldOptions }): View {
+  const { hint, isChecked } = options;
+  return el("div", { class: isChecked === undefined ? "field" : "field checkbox", key: label },
+    el("label", { for: id }, label), inputOf(options, { id, "aria-describedby": hint && `${id}-hint` }),
+    hint && el("p", { id: `${id}-hint`, class: "hint" }, withCode(hint)));
+}
+
+function inputOf({ value, lines, choices, isChecked, onFiles, ...field }: FieldOptions, names: object): View {
+  if (choices) {
+    return el("select", { ...names }, Object.entries(choices)
+      .map(([label, one]) => el("option", { value: one, selected: one === value }, label)));
+  }
+  if (isChecked !== undefined)
+    return el("input", { ...names, type: "checkbox", defaultChecked: isChecked });
+  if (onFiles) {
+    const onChange = (event: Event) => onFiles([...(event.target as HTMLInputElement).files!]);
+    return el("input", { ...names, type: "file", multiple: true, required: true, onChange });
+  }
+  if (field.time)
+    return el("input", { ...names, type: "datetime-local", step: "1", required: true, defaultValue: value });
+  const text = {
+    ...names, required: field.isRequired, placeholder: field.example, defaultValue: lines ?? value,
+    spellcheck: false, autocapitalize: "off", autocomplete: field.secret ? "new-password" : "off",
+  };
+  return lines === undefined ? el("input", { ...text, type: field.secret ? "password" : "text" })
+    : el("textarea", { ...text, rows: 6, onInput: (event: Event) => field.onText?.((event.target as Input).value) });
+}
+
+/** The first line of a file keeps its indentation. */
+function valueOf(input: Input): string {
+  if (input instanceof HTMLInputElement && input.type === "checkbox")
+    return input.checked ? "on" : "";
+  return input instanceof HTMLTextAreaElement ? input.value : input.value.trim();
 }

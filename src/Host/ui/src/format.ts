@@ -1,6 +1,6 @@
 const unitsPerQuil = 8_000_000_000n;
 
-/** Formats units as QUIL with four decimals, rounded down, like the command line. */
+/** Formats units as QUIL exactly, with at least four decimals, like the command line. */
 export function quil(units: string | bigint): string {
   const value = BigInt(units);
   const whole = value / unitsPerQuil;

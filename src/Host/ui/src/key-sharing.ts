@@ -12,6 +12,8 @@ const line = ({ GranteePrincipal, Operations, Constraints }: Grant) =>
   `${GranteePrincipal.split("/").pop()}: ${Operations.join(", ")}`
   + (Constraints ? ` ${JSON.stringify(Constraints)}` : "");
 
+const policyOf = async (KeyId: string) => (await call<{ Policy: string }>("kms/GetKeyPolicy", { KeyId })).Policy;
+
 /** Who else may work with a key: its grants and its policy. */
 export const sharing = (KeyId: string): Action[] => [
   {
@@ -21,7 +23,7 @@ export const sharing = (KeyId: string): Action[] => [
   }, {
     name: "shares", run: async () => (await grantsOf(KeyId)).map(line).join("\n") || "The key has no grant.",
   }, {
-    name: "unshare", fields: { user: "" },
+    name: "unshare", fields: { user: "" }, warning: "The user loses all grants for this key.",
     run: async user => {
       // Without a name the list has the grants of all users.
       const grants = user ? await grantsOf(KeyId, user) : [];
@@ -31,8 +33,10 @@ export const sharing = (KeyId: string): Action[] => [
         await call("kms/RevokeGrant", { KeyId, GrantId });
     },
   }, {
-    name: "policy", run: async () => (await call<{ Policy: string }>("kms/GetKeyPolicy", { KeyId })).Policy,
+    name: "policy", run: () => policyOf(KeyId),
   }, {
-    name: "set policy", fields: { "policy, JSON": "" }, run: Policy => call("kms/PutKeyPolicy", { KeyId, Policy }),
+    name: "set policy", warning: "It replaces the present policy, and decides who may use the key.",
+    prepare: async () => ({ fields: { "policy, JSON": { lines: await policyOf(KeyId), isRequired: true } } }),
+    run: Policy => call("kms/PutKeyPolicy", { KeyId, Policy }),
   },
 ];

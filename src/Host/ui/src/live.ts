@@ -1,42 +1,48 @@
+/** The node's server-sent events. A browser opens only six connections to a node, so one tab reads them for all. */
+import { useEffect } from "preact/hooks";
 import { linkTo } from "./api";
 
-type Handler = (data: never) => void;
+const types = ["overview", "frame", "earning", "mesh"] as const;
+const name = "quil-events";
+const [retryMilliseconds, silenceMilliseconds] = [2000, 20_000];
 
-/** The node's server-sent events. The browser reconnects with the last event id; if the node cannot resume from it or
- * refuses the connection, `onResync` reloads the data. */
-export class Live {
-  private readonly handlers = new Map<string, Handler[]>();
-  private source?: EventSource;
+export type EventType = typeof types[number];
 
-  constructor(private readonly onState: (connected: boolean) => void, private readonly onResync: () => void) {
-  }
+const [inTab, betweenTabs] = [new EventTarget(), new BroadcastChannel(name)];
+const emit = ([type, detail]: [string, unknown]) => inTab.dispatchEvent(new CustomEvent(type, { detail }));
+betweenTabs.addEventListener("message", message => emit(message.data));
 
-  on<T>(type: string, handler: (data: T) => void): void {
-    this.handlers.set(type, [...this.handlers.get(type) ?? [], handler as Handler]);
-  }
-
-  async open(): Promise<void> {
-    const source = new EventSource(await linkTo("events"));
-    this.source = source;
-    source.addEventListener("open", () => this.onState(true));
-    source.addEventListener("error", () => {
-      this.onState(false);
-      if (source.readyState === EventSource.CLOSED)
-        setTimeout(() => this.reopen(), 2000);
-    });
-    source.addEventListener("resync", () => this.onResync());
-    for (const [type, handlers] of this.handlers) {
-      source.addEventListener(type, event => {
-        const data = JSON.parse((event as MessageEvent<string>).data);
-        for (const handler of handlers)
-          handler(data as never);
-      });
+/** This tab takes the stream over when those before it are closed. */
+export function shareEvents(): void {
+  void navigator.locks.request(name, async () => {
+    for (;;) {
+      await readUntilLost(new EventSource(await linkTo("events", new URLSearchParams({ types: types.join() }))));
+      await new Promise(resolve => setTimeout(resolve, retryMilliseconds));
     }
-  }
+  });
+}
 
-  private reopen(): void {
-    this.source?.close();
-    this.onResync();
-    void this.open();
-  }
+/** Lost events need no repair, since every view also polls. */
+function readUntilLost(source: EventSource): Promise<void> {
+  return new Promise<void>(resolve => {
+    let silence = setTimeout(resolve, silenceMilliseconds);
+    source.addEventListener("error", () => resolve());
+    types.forEach(type => source.addEventListener(type, event => {
+      clearTimeout(silence);
+      silence = setTimeout(resolve, silenceMilliseconds);
+      const message: [string, unknown] = [type, JSON.parse(event.data)];
+      emit(message);
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no such parameter
+      betweenTabs.postMessage(message);
+    }));
+  }).finally(() => source.close());
+}
+
+export function useEvent<T>(type: EventType | undefined, handle: (data: T) => void, inputs: unknown[] = []): void {
+  useEffect(() => {
+    const [listener, end] = [(event: Event) => handle((event as CustomEvent<T>).detail), new AbortController()];
+    if (type)
+      inTab.addEventListener(type, listener, { signal: end.signal });
+    return () => end.abort();
+  }, [type, ...inputs]);
 }

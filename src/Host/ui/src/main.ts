@@ -1,187 +1,89 @@
-import { Actor, Earnings, Frame, get, MeshChange, onlyApps, openSession, session, signOut, Status } from "./api";
-import { Actors } from "./actors";
-import { Apps } from "./apps";
-import { Chat } from "./chat";
-import { Consensus } from "./consensus";
-import { el, svg, text } from "./dom";
-import { Earnings as EarningsPage } from "./earnings";
-import { Events } from "./events";
-import { Journal } from "./journal";
-import { Live } from "./live";
-import { Machines } from "./machines";
-import { Market } from "./market";
-import { Members } from "./members";
-import { Menu, pageOf } from "./menu";
-import { Mesh } from "./mesh";
-import { NodePage } from "./node";
-import { Overview } from "./overview";
+import "./controls.css";
+import { h, render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { address, navigate } from "./address";
+import { onlyApps, openSession, session, signOut, Status } from "./api";
+import { Data, NodeStatus, useGet } from "./data";
+import { Dialogs } from "./dialogs";
+import { all, button, Child, el, View, withCode } from "./dom";
+import { shareEvents } from "./live";
+import { Menu, pageAt } from "./menu";
 import { PageView } from "./page-view";
-import { Files } from "./files";
-import { Query } from "./query";
-import { Services } from "./services";
-import { Shards } from "./shards";
 import { signInPage } from "./sign-in";
-import { Storage } from "./storage";
-import { Validators } from "./validators";
+import { switchTheme } from "./theme";
+import { elapsed } from "./widgets";
 
-class App {
-  private readonly node = new NodePage();
-  private readonly actors = new Actors();
-  private readonly mesh = new Mesh();
-  private readonly consensus = new Consensus();
-  private readonly earnings = new EarningsPage();
-  private readonly name = el("b");
-  private readonly phase = el("span", { class: "pill" });
-  private readonly note = el("div", { class: "note", role: "status" });
-  private readonly health = el("div", { class: "health", role: "status" });
-  private readonly view = new PageView();
-  private readonly menu = new Menu();
-  private readonly signIn = signInPage();
-  private readonly signOut = el("button", { type: "button", class: "sign-out", hidden: "" }, "sign out");
-  private statusRetry?: number;
+type Access = "unknown" | "unreachable" | "closed" | "open";
 
-  constructor(root: HTMLElement) {
-    const theme = el("button", { type: "button", title: "switch theme", "aria-label": "switch theme" }, "◐");
-    theme.addEventListener("click", () => {
-      const dark = getComputedStyle(document.documentElement).colorScheme.includes("dark");
-      document.documentElement.dataset.theme = dark ? "light" : "dark";
-      localStorage.setItem("quil-theme", dark ? "light" : "dark");
-      this.node.redraw();
-      this.earnings.redraw();
-    });
-    this.signOut.addEventListener("click", () => void signOut());
-    const logo = svg("svg", { viewBox: "0 0 32 32", class: "logo" }, svg("path", {
-      d: "M8 24 24 8M8 24c0-9 6-15 16-16-1 10-7 16-16 16Z", fill: "none", stroke: "currentColor",
-      "stroke-width": "2.4", "stroke-linejoin": "round",
-    }));
-    root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.name, this.phase,
-      this.signOut, theme),
-      this.menu.root, el("div", {}, this.note, this.health, this.view.root));
-    this.menu.add("", "/", "Overview", new Overview());
-    this.menu.add("Build", "/apps", "Apps", new Apps(() => this.view.update()));
-    this.menu.add("Build", "/files", "Files", new Files());
-    this.menu.add("Build", "/services", "Services", new Services());
-    this.menu.add("Build", "/query", "Query", new Query());
-    this.menu.add("Build", "/chat", "Chat", new Chat());
-    this.menu.add("Operate", "/members", "Members", new Members());
-    this.menu.add("Operate", "/events", "Events", new Events());
-    this.menu.add("Operate", "/storage", "Storage", new Storage());
-    this.menu.add("Operate", "/shards", "Shards", new Shards());
-    this.menu.add("Earn", "/earnings", "Earnings", this.earnings);
-    this.menu.add("Earn", "/market", "Market", new Market());
-    this.menu.add("Earn", "/validators", "Validators", new Validators());
-    this.menu.add("Inspect", "/node", "Node", this.node);
-    this.menu.add("Inspect", "/consensus", "Consensus", this.consensus);
-    this.menu.add("Inspect", "/mesh", "Mesh", this.mesh);
-    this.menu.add("Inspect", "/actors", "Actors", this.actors);
-    this.menu.add("Inspect", "/journal", "Journal", new Journal());
-  }
+const retryMilliseconds = 2000;
 
-  async start(): Promise<void> {
-    // Poll: pasting a URL with a token does not reload the page, and another tab may sign in.
-    while (!await this.hasSession())
-      await new Promise(resolve => setTimeout(resolve, 2000));
-    this.showNote("");
-    addEventListener("unauthorized", () => void this.hasSession());
-    addEventListener("popstate", () => this.show());
-    if (onlyApps()) {
-      if (pageOf(location.pathname) !== "/apps")
-        history.replaceState(null, "", "/apps");
-      this.menu.root.replaceChildren();
-      this.show();
-      return;
-    }
-    if (session.hasCluster)
-      this.menu.add("Operate", "/machines", "Machines", new Machines());
-    const live = new Live(connected => connected ? this.showNote("") : void this.hasSession(), () => {
-      void this.loadStatus();
-      this.view.reload();
-    });
-    live.on<Status>("overview", status => this.onStatus(status));
-    live.on<Frame>("frame", frame => {
-      this.node.addFrames([frame]);
-      this.view.refresh(this.consensus);
-    });
-    live.on<Earnings>("earning", earnings => this.node.onEarnings(earnings));
-    live.on("peer", () => void this.node.loadPeers().catch(() => undefined));
-    live.on<Actor>("actor", tree => this.actors.onTree(tree));
-    live.on<MeshChange>("mesh", change => {
-      this.mesh.onChange(change);
-      this.view.refresh(this.mesh);
-    });
-    await live.open();
-    this.show();
-    await this.loadStatus();
-  }
+const accessNotes: Partial<Record<Access, string>> = {
+  unreachable: "No connection to the node; trying again.",
+  closed: "You are not signed in. Enter a token, or open the link that `quil dashboard` prints.",
+};
 
-  /** Opens the session, or shows why it cannot: the node is unreachable or the browser is not signed in. */
-  private async hasSession(): Promise<boolean> {
-    try {
-      const isOpen = await openSession();
-      if (!isOpen)
-        this.showNote("You are not signed in. Enter a token, or open the link that `quil dashboard` prints.");
-      this.signOut.hidden = !isOpen;
-      if (isOpen)
-        this.signIn.remove();
-      else if (!this.signIn.isConnected)
-        this.view.root.before(this.signIn);
-      return isOpen;
-    } catch {
-      this.showNote("No connection to the node; trying again.");
-      return false;
-    }
-  }
-
-  /** Fetches the status for the header, retrying until it succeeds. Events keep it current afterwards. */
-  private async loadStatus(): Promise<void> {
-    try {
-      this.onStatus(await get<Status>("status"));
-    } catch {
-      clearTimeout(this.statusRetry);
-      this.statusRetry = setTimeout(() => void this.loadStatus(), 5000);
-    }
-  }
-
-  private onStatus(status: Status): void {
-    text(this.name, status.name);
-    this.showTitle();
-    const ready = status.health?.ready ?? true;
-    const misleads = !ready && ["Following", "Leading"].includes(status.phase);
-    text(this.phase, misleads ? "Not ready" : status.phase);
-    this.phase.className = `pill ${misleads ? "degraded" : status.phase.toLowerCase()}`;
-    text(this.health, (status.health?.issues ?? [])
-      .map(issue => `${issue.isFault ? "Not ready" : "Warning"}: ${issue.message}; ${issue.fix}`).join("\n"));
-    this.health.classList.toggle("fault", !ready);
-    this.phase.title = status.phaseReason;
-    this.node.onStatus(status);
-    this.mesh.self = status.name;
-  }
-
-  private showNote(message: string): void {
-    text(this.note, message);
-  }
-
-  private show(): void {
-    this.view.show(this.menu.select());
-    this.showTitle();
-  }
-
-  /** The browser's history lists an app's tab by this. */
-  private showTitle(): void {
-    const [, top, ...parts] = location.pathname.split("/");
-    const place = top === "apps" && parts.join(" ");
-    document.title = [place, this.name.textContent, "QuilActors"].filter(Boolean).join(" · ");
-  }
+/** It polls while there is no session: pasting a URL with a token does not reload the page, and another tab may sign
+ * in. */
+function useAccess(): Access {
+  const [access, setAccess] = useState<Access>("unknown");
+  useEffect(() => {
+    let timer: number;
+    const check = async () => {
+      const next = await openSession().then(isOpen => isOpen ? "open" : "closed", () => "unreachable") as Access;
+      if (next === "open" && onlyApps() && !/^\/apps(\/|$)/.test(location.pathname))
+        navigate("/apps", true);
+      setAccess(next);
+      clearTimeout(timer);
+      if (next !== "open")
+        timer = setTimeout(check, retryMilliseconds);
+    };
+    addEventListener("unauthorized", check);
+    void check();
+  }, []);
+  return access;
 }
 
-const theme = localStorage.getItem("quil-theme");
-if (theme !== null)
-  document.documentElement.dataset.theme = theme;
-// The second click of a double click would repeat an action, or answer the question that the first one has raised.
-document.addEventListener("click", event => {
-  if (event.detail > 1 && (event.target as Element).closest("button")) {
-    event.preventDefault();
-    event.stopPropagation();
-  }
-}, { capture: true });
-void new App(document.getElementById("app")!).start();
+function App(): View {
+  const [access, { pathname }] = [useAccess(), address.use()];
+  const [isOpen, page] = [access === "open", pageAt(pathname)];
+  const hasStatus = isOpen && !onlyApps() && !session.isHolder;
+  const status = useGet<Status>(hasStatus && "status", { every: 2000, from: "overview", isApart: true });
+  useEffect(() => void (hasStatus && shareEvents()), [hasStatus]);
+  // The browser's history lists an app's tab by this.
+  const place = pathname.startsWith("/apps/") && pathname.split("/").slice(2).join(" ");
+  const title = [place, status.value?.name, "QuilActors"].filter(Boolean).join(" · ");
+  useEffect(() => void (document.title = title), [title]);
+  return all(headerOf(status, isOpen), isOpen ? h(Menu, { current: page.path }) : el("div"), el("div", {},
+    el("div", { class: "note", role: "status" },
+      accessNotes[access] ? withCode(accessNotes[access]) : status.isStale && silenceOf(status)),
+    healthOf(status), access === "closed" && signInPage(),
+    isOpen && h(NodeStatus.Provider, { value: status },
+      h(PageView, { view: page.view, isSilent: status.isStale === true }))), h(Dialogs, null));
+}
+
+function silenceOf({ at, error = "the node does not answer" }: Data<Status>): Child {
+  return all(at ? all("No news from the node for ", elapsed(at), ", so nothing here is current: ") : "No status yet: ",
+    withCode(error), ". Trying again.");
+}
+
+function headerOf({ value: status, isStale }: Data<Status>, isOpen: boolean): View {
+  const misleads = status?.health?.ready === false && ["Following", "Leading"].includes(status.phase);
+  const [label, look] = isStale ? ["Unknown", ""] : misleads ? ["Not ready", "degraded"]
+    : [status?.phase, status?.phase.toLowerCase()];
+  const logo = el("svg", { viewBox: "0 0 32 32", class: "logo", "aria-hidden": true }, el("path", {
+    "d": "M8 24 24 8M8 24c0-9 6-15 16-16-1 10-7 16-16 16Z", "fill": "none", "stroke": "currentColor",
+    "stroke-width": "2.4", "stroke-linejoin": "round",
+  }));
+  return el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), el("b", {}, status?.name),
+    el("span", { class: `pill ${look}`, title: status?.phaseReason }, label),
+    isOpen && button("sign out", () => void signOut(), { class: "sign-out" }),
+    button("◐", switchTheme, { "class": "", "title": "switch theme", "aria-label": "switch theme" }));
+}
+
+function healthOf({ value: status, isStale }: Data<Status>): View {
+  const issues = isStale ? [] : status?.health?.issues ?? [];
+  return el("div", { class: `health ${status?.health?.ready === false ? "fault" : ""}`, role: "status" }, issues.map(
+    issue => el("div", {}, withCode(`${issue.isFault ? "Not ready" : "Warning"}: ${issue.message}; ${issue.fix}`))));
+}
+
+render(h(App, null), document.getElementById("app")!);

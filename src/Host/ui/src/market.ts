@@ -1,6 +1,6 @@
 import "./storage.css";
-import { get } from "./api";
-import { amount, card, el, note, placeholder, stats, table } from "./dom";
+import { useGet } from "./data";
+import { amount, card, Child, el, note, placeholder, state, stats, table, View, warning } from "./dom";
 import { bytes, duration, group, quil, short, time } from "./format";
 
 interface Offer {
@@ -31,49 +31,32 @@ interface Purchase {
 const dots: Record<string, string> = { active: "running", unproved: "restarting", arrears: "failed" };
 
 /** The market that the account has joined, or else the network's own: costs, deals and offers. */
-export class Market {
-  private readonly cost = el("div", {}, placeholder());
-  private readonly summary = el("div", {}, placeholder());
-  private readonly deals = table(["holder", "account", "state", "size", "limit", "QUIL per term",
-    "redeemed for reads", "redeemed for jobs"], "No deals yet.");
-  private readonly offers = table(["holder", "size", "QUIL per TiB and term", "QUIL per TiB read", "cores",
-    "QUIL per 10¹² fuel", "bond in QUIL", "addresses"],
-    "No offers yet. Try a local market with: quil up --market --ephemeral");
-  readonly root = el("main", { class: "storage" },
-    card("This account", "half", this.cost), card("Market (experimental)", "half", this.summary),
-    card("Deals", "", this.deals.root), card("Offers", "", this.offers.root));
-  readonly pollMilliseconds = 4000;
-
-  async load(): Promise<void> {
-    await Promise.all([this.loadCost(), this.loadMarket()]);
-  }
-
-  /** The account remembers these figures, so they are shown even if the market cannot be reached. */
-  private async loadCost(): Promise<void> {
-    const { market } = await get<{ market?: Purchase }>("storage/status");
-    this.cost.replaceChildren(...market ? costOf(market)
-      : [note("It rents no storage. To join a market: quil account join market.json --budget 20")]);
-  }
-
-  private async loadMarket(): Promise<void> {
-    const state = await get<State>("market");
-    this.summary.replaceChildren(...summaryOf(state));
-    this.deals.rows(state.deals.map(deal => [
-      key(deal.holder), key(deal.account),
-      el("span", { class: "figure" }, el("span", { class: `dot ${dots[deal.state] ?? ""}` }), deal.state),
-      bytes(deal.paidBytes), bytes(deal.limitBytes), amount(deal.costUnits),
-      amount(deal.readUnits), amount(deal.workUnits),
-    ]));
-    this.offers.rows(state.offers.map(offer => [
-      key(offer.holder), offer.sizeBytes > 0 ? bytes(offer.sizeBytes) : "leaving", amount(offer.priceUnits),
-      amount(offer.readPriceUnits), group(offer.cores), offer.cores > 0 ? amount(offer.fuelPriceUnits) : "–",
-      amount(offer.bondUnits), offer.addresses.join(" "),
-    ]));
-  }
+export function Market(): View {
+  // The account remembers its costs, so they are shown even if the market cannot be reached.
+  const [account, market] = [useGet<{ market?: Purchase }>("storage/status").value, useGet<State>("market").value];
+  const deals = market?.deals.map(deal => [
+    key(deal.holder), key(deal.account), state(deal.state, dots[deal.state]), bytes(deal.paidBytes),
+    bytes(deal.limitBytes), amount(deal.costUnits), amount(deal.readUnits), amount(deal.workUnits),
+  ]);
+  const offers = market?.offers.map(offer => [
+    key(offer.holder), offer.sizeBytes > 0 ? bytes(offer.sizeBytes) : "leaving", amount(offer.priceUnits),
+    amount(offer.readPriceUnits), group(offer.cores), offer.cores > 0 ? amount(offer.fuelPriceUnits) : "–",
+    amount(offer.bondUnits), offer.addresses.join(" "),
+  ]);
+  return el("main", { class: "storage" },
+    card("This account", "half", !account ? placeholder() : account.market ? costOf(account.market)
+      : note("It rents no storage. To join a market, run `quil account join market.json --budget 20`.")),
+    card("Market (experimental)", "half", market ? summaryOf(market) : placeholder()),
+    card("Deals", "", table(
+      ["holder", "account", "state", "size", "limit", "QUIL per term", "redeemed for reads", "redeemed for jobs"],
+      deals, "No deals yet.")),
+    card("Offers", "", table(["holder", "size", "QUIL per TiB and term", "QUIL per TiB read", "cores",
+      "QUIL per 10¹² fuel", "bond in QUIL", "addresses"],
+    offers, "No offers yet. Try a local market with `quil up --market --ephemeral`.")));
 }
 
-function costOf(purchase: Purchase): HTMLElement[] {
-  const problems = purchase.problems.map(one => el("p", { class: "warn" }, one));
+function costOf(purchase: Purchase): Child[] {
+  const problems = purchase.problems.map(warning);
   if (purchase.asOf === undefined)
     return [note("The market has not been read yet."), ...problems];
   return [
@@ -89,7 +72,7 @@ function costOf(purchase: Purchase): HTMLElement[] {
   ];
 }
 
-function payOf(vouchers: Vouchers): HTMLElement[] {
+function payOf(vouchers: Vouchers): Child[] {
   return [
     stats({
       "reads paid": quil(vouchers.readUnits), "jobs paid": quil(vouchers.workUnits),
@@ -101,20 +84,20 @@ function payOf(vouchers: Vouchers): HTMLElement[] {
   ];
 }
 
-function summaryOf(state: State): HTMLElement[] {
-  const isCut = state.offers.length < state.offerCount || state.deals.length < state.dealCount;
+function summaryOf(market: State): Child[] {
+  const isCut = market.offers.length < market.offerCount || market.deals.length < market.dealCount;
   return [
     stats({
-      offers: group(state.offerCount), [state.isOwn ? "deals" : "own deals"]: group(state.dealCount),
-      "stored by all": bytes(state.paidBytes), "bond per TiB": state.isOpen ? quil(state.bondUnits) : "–",
+      offers: group(market.offerCount), [market.isOwn ? "deals" : "own deals"]: group(market.dealCount),
+      "stored by all": bytes(market.paidBytes), "bond per TiB": market.isOpen ? quil(market.bondUnits) : "–",
     }),
-    note(`${state.isOwn ? "This network's own market" : `Market ${short(state.filter)}`} is `
-      + `${state.isOpen ? "open" : "closed"} · a term is ${duration(state.termSeconds)} · final frame `
-      + group(state.frame) + (isCut ? " · the tables show the first rows only" : "")),
-    ...state.votes.map(vote => note(`${vote.member} voted to open it with a bond of ${quil(vote.bondUnits)} QUIL.`)),
+    note(`${market.isOwn ? "This network's own market" : `Market ${short(market.filter)}`} is `
+      + `${market.isOpen ? "open" : "closed"} · a term is ${duration(market.termSeconds)} · final frame `
+      + group(market.frame) + (isCut ? " · the tables show the first rows only" : "")),
+    ...market.votes.map(vote => note(`${vote.member} voted to open it with a bond of ${quil(vote.bondUnits)} QUIL.`)),
   ];
 }
 
-function key(hex: string): HTMLElement {
+function key(hex: string): View {
   return el("code", { title: hex }, short(hex));
 }

@@ -1,5 +1,8 @@
-import { describe, get, Member, Members as State, post } from "./api";
-import { card, el, placeholder, table, text } from "./dom";
+import { Action } from "./action";
+import { Member, Members as State, post } from "./api";
+import { useGet } from "./data";
+import { buttons } from "./dialogs";
+import { all, card, el, placeholder, Row, state, table, verdict, View } from "./dom";
 import { group, who } from "./format";
 
 /** The label and dot class for each state of the API. */
@@ -9,73 +12,50 @@ const states: Record<string, [string, string]> = {
   Kicked: ["broke the rules", "failed"], None: ["not a member", ""],
 };
 
-/** The actions available for each membership goal. */
-const choices: Record<string, [string, string][]> = {
-  Member: [["pause", "Pause"], ["leave", "Leave"]], Away: [["resume", "Resume"], ["leave", "Leave"]],
-  Out: [["join", "Join"]],
+const done = "The request is made. It takes effect when its frame is final.";
+const change = (name: string, question: Partial<Action> = {}): Action =>
+  ({ name, done, run: () => post(`members/${name.toLowerCase()}`), ...question });
+const leave = change("Leave", {
+  title: "Leave the network",
+  warning: "This node stops serving data and earning, and the others lose its copy. It must join again to return.",
+});
+const pause = change("Pause", { help: "The others continue without this node's votes until it resumes." });
+
+/** For each membership goal: the state in which it is reached, its name until then, and the actions. */
+const goals: Record<string, [string[], string, Action[]]> = {
+  Member: [["Active"], "become a member", [pause, leave]], Away: [["Paused"], "pause", [change("Resume"), leave]],
+  Out: [["Left", "None", "Kicked"], "leave", [change("Join")]],
 };
 
 /** The members of the network, and this node's membership. */
-export class Members {
-  readonly root = el("main");
-  private readonly own = el("p", {}, placeholder());
-  private readonly failure = el("p", { class: "error", role: "alert" });
-  private readonly buttons = el("div", { class: "row actions" });
-  private readonly members = table(
-    ["node", "state", "since frame", "leads", "seniority", "votes missed", "address"], "No members yet.");
-  private aim = "";
+export function Members(): View {
+  const members = useGet<State>("members", { every: 2000 }).value;
+  const columns = ["node", "state", "since frame", "leads", "seniority", "votes missed", "address"];
+  return el("main", {},
+    card("This node", "place", el("p", {}, members ? verdict(placeOf(members)) : placeholder()),
+      el("div", { class: "buttons" }, buttons(goals[members?.aim ?? ""]?.[2] ?? []))),
+    card("Members", "members", table(columns, members?.items.map(row), "No members yet.")));
+}
 
-  constructor() {
-    this.root.append(card("This node", "place", this.own, this.buttons, this.failure),
-      card("Members", "members", this.members.root));
-  }
+function placeOf({ aim, copies, ...own }: State): string {
+  const [reached, goal] = goals[aim] ?? [[own.state]];
+  return `State: ${states[own.state]?.[0] ?? own.state}${copies ? ", copying data from the members" : ""}.`
+    + (reached.includes(own.state) ? "" : ` Its request to ${goal} is pending until its frame is final.`);
+}
 
-  async load(): Promise<void> {
-    this.show(await get<State>("members"));
-  }
-
-  private show(state: State): void {
-    const [place] = states[state.state] ?? [state.state];
-    text(this.own, `${place}${state.copies ? ", copying data from the members" : ""}; `
-      + "a change takes effect when its frame is final");
-    if (this.aim !== state.aim) {
-      this.aim = state.aim;
-      this.buttons.replaceChildren(...(choices[state.aim] ?? []).map(([path, label]) => this.button(label, path)));
-    }
-    this.members.rows(state.items.map(member => this.row(member)));
-  }
-
-  private row(member: Member): (string | Node)[] {
-    const [state, dot] = states[member.state] ?? [member.state, ""];
-    return [
-      el("b", {}, who(member.name, member.address)),
-      el("span", {}, el("span", { class: `dot ${dot}` }), state,
-        ...(member.state === "Applicant" ? [" ", this.button("Admit", "admit", { who: member.publicKey })] : [])),
-      member.since === 0 ? "–" : group(member.since),
-      member.position === undefined ? "–" : member.position === 0 ? "next" : `in ${member.position}`,
-      group(member.seniority), member.silence === 0 ? "–" : group(member.silence),
-      el("code", {}, member.chainAddress),
-    ];
-  }
-
-  private button(label: string, path: string, body?: unknown): HTMLButtonElement {
-    const button = el("button", { type: "button", "data-path": path }, label);
-    button.addEventListener("click", async () => {
-      // Ask for confirmation: a node that leaves stops earning and has to join again.
-      if (path === "leave" && button.textContent === label) {
-        text(button, "Really leave?");
-        return;
-      }
-      button.disabled = true;
-      try {
-        this.show(await post<State>(`members/${path}`, body));
-        text(this.failure, "");
-      } catch (error) {
-        text(this.failure, describe(error));
-      } finally {
-        button.disabled = false;
-      }
-    });
-    return button;
-  }
+function row(member: Member): Row {
+  const [name, [label, dot]] = [who(member.name, member.address), states[member.state] ?? [member.state, ""]];
+  const isLost = member.isReachable === false && !["Left", "Kicked"].includes(member.state);
+  const admit: Action = {
+    name: "Admit", done, run: () => post("members/admit", { who: member.publicKey }),
+    warning: `The node with the key ${member.publicKey} becomes a member, which stores the data and votes.`,
+  };
+  return [
+    el("b", {}, name),
+    all(isLost ? state(`${label}, unreachable`, dot && "failed") : state(label, dot),
+      member.state === "Applicant" && all(" ", buttons([admit], name))),
+    member.since === 0 ? "–" : group(member.since),
+    member.position === undefined || isLost ? "–" : member.position === 0 ? "next" : `in ${member.position}`,
+    group(member.seniority), member.silence === 0 ? "–" : group(member.silence), el("code", {}, member.chainAddress),
+  ];
 }

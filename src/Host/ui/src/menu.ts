@@ -1,49 +1,61 @@
-import { el } from "./dom";
-import { Page } from "./page-view";
+import { FunctionComponent } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { Actors } from "./actors";
+import { onlyApps, session } from "./api";
+import { Apps } from "./apps";
+import { Chat } from "./chat";
+import { Consensus } from "./consensus";
+import { el, View } from "./dom";
+import { Earnings } from "./earnings";
+import { Events } from "./events";
+import { Files } from "./files";
+import { HolderDeals, HolderEarnings, HolderOffer } from "./holder";
+import { Hosts } from "./hosts";
+import { Journal } from "./journal";
+import { Machines } from "./machines";
+import { Market } from "./market";
+import { Members } from "./members";
+import { Mesh } from "./mesh";
+import { NodePage } from "./node";
+import { Overview } from "./overview";
+import { Query } from "./query";
+import { Services } from "./services";
+import { Shards } from "./shards";
+import { Storage } from "./storage";
+import { Validators } from "./validators";
 
-/** Opens an address of the dashboard without loading the document again. */
-export function navigate(address: string): void {
-  if (new URL(address, location.href).href !== location.href)
-    history.pushState(null, "", address);
-  scrollTo(0, 0);
-  dispatchEvent(new PopStateEvent("popstate"));
+export interface Page { group: string; path: string; title: string; view: FunctionComponent }
+
+/** The pages of this session. The first of all is at the root, and any other at its title in lower case. */
+export function pages(): Page[] {
+  if (onlyApps())
+    return [{ group: "", path: "/apps", title: "Apps", view: Apps }];
+  const groups: Record<string, Record<string, FunctionComponent>> = session.isHolder
+    ? { Holder: { Earnings: HolderEarnings, Offer: HolderOffer, Deals: HolderDeals } } : {
+      "": { Overview }, "Build": { Apps, Files, Services, Query, Chat },
+      "Operate": { Members, Hosts, ...session.hasCluster && { Machines }, Events, Storage, Shards },
+      "Earn": { Earnings, Market, Validators }, "Inspect": { Node: NodePage, Consensus, Mesh, Actors, Journal },
+    };
+  return Object.entries(groups)
+    .flatMap(([group, views]) => Object.entries(views).map(([title, view]) => ({ group, title, view })))
+    .map((page, at) => Object.assign(page, { path: at === 0 ? "/" : `/${page.title.toLowerCase()}` }));
 }
 
-/** The page that an address belongs to. The forms at /new are part of the page Apps. */
-export function pageOf(path: string): string {
-  return /^\/(apps|new)(\/|$)/.test(path) ? "/apps" : path;
+/** The forms at /new are part of the page Apps. */
+export function pageAt(path: string): Page {
+  const top = `/${path.split("/")[1].replace(/^new$/, "apps")}`;
+  return pages().find(one => one.path === top) ?? pages()[0];
 }
 
 /** The links to the pages, grouped by task. */
-export class Menu {
-  readonly root = el("nav", { class: "menu", "aria-label": "Pages" });
-  private readonly groups = new Map<string, HTMLElement>();
-  private readonly entries = new Map<string, { link: HTMLElement; page: Page }>();
-
-  /** Any link to a page, also within another page, is opened by `navigate`. */
-  constructor() {
-    document.addEventListener("click", event => {
-      const link = (event.target as Element).closest("a");
-      const opensElsewhere = event.ctrlKey || event.metaKey || event.shiftKey;
-      if (link?.origin !== location.origin || !this.entries.has(pageOf(link.pathname)) || opensElsewhere)
-        return;
-      event.preventDefault();
-      navigate(link.href);
-    });
-  }
-
-  add(group: string, path: string, title: string, page: Page): void {
-    if (!this.groups.has(group))
-      this.groups.set(group, this.root.appendChild(el("section", {}, group && el("h2", {}, group))));
-    this.entries.set(path, { link: this.groups.get(group)!.appendChild(el("a", { href: path }, title)), page });
-  }
-
-  /** Marks the page of the current address, and returns it. */
-  select(): Page {
-    const { link: current, page } = this.entries.get(pageOf(location.pathname)) ?? this.entries.get("/")!;
-    for (const { link } of this.entries.values())
-      link.ariaCurrent = link === current ? "page" : null;
-    this.root.scrollLeft = current.offsetLeft - (this.root.clientWidth - current.offsetWidth) / 2;
-    return page;
-  }
+export function Menu({ current }: { current: string }): View {
+  const menu = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const [row, link] = [menu.current!, menu.current!.querySelector<HTMLElement>("[aria-current]")!];
+    row.scrollLeft = link.offsetLeft - (row.clientWidth - link.offsetWidth) / 2;
+  }, [current]);
+  return el("nav", { class: "menu", "aria-label": "Pages", ref: menu },
+    [...Map.groupBy(pages(), one => one.group)].map(([group, links]) => el("section", {}, group && el("h2", {}, group),
+      links.map(({ path, title }) => el("a", { href: path, "aria-current": path === current ? "page" : undefined },
+        title)))));
 }

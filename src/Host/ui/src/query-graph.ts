@@ -1,4 +1,4 @@
-import { el, svg } from "./dom";
+import { el, View } from "./dom";
 import { foldEdges, keyOf, qa } from "./query-edges";
 
 export interface Term { type: "uri" | "bnode" | "literal"; value: string; datatype?: string; "xml:lang"?: string }
@@ -60,27 +60,25 @@ function arrange(spots: Spot[], lines: Line[]): void {
 }
 
 /** Edges curve to the left so that opposite edges do not overlap. */
-function drawLine({ from, to, names, isMember }: Line): SVGElement {
+function drawLine({ from, to, names, isMember }: Line): View {
   const [bendX, bendY] = from === to ? [0, 40] : [0.06 * (to.y - from.y), 0.06 * (from.x - to.x)];
   const [x, y] = [(from.x + to.x) / 2 + bendX, (from.y + to.y) / 2 + bendY];
   const curve = from === to ? "c-40 44 40 44 0 0" : `Q${x + bendX} ${y + bendY} ${to.x} ${to.y}`;
-  return svg("g", { class: isMember ? "statement incidence" : "statement" },
-    svg("path", { d: `M${from.x} ${from.y}${curve}`, "marker-end": "url(#query-arrow)" }),
-    svg("text", { x: String(x), y: String(y + 3) }, [...names].join(", ")));
+  return el("g", { class: isMember ? "statement incidence" : "statement" },
+    el("path", { d: `M${from.x} ${from.y}${curve}`, "marker-end": "url(#query-arrow)" }),
+    el("text", { x: String(x), y: String(y + 3) }, [...names].join(", ")));
 }
 
-function drawSpot({ term, x, y }: Spot, isEdge: boolean, explore: (iri: string) => void): SVGElement {
-  const drawn = svg("g", { class: term.type, transform: `translate(${x} ${y})` }, svg("title", {}, written(term)),
-    isEdge ? svg("path", { class: "hyperedge", d: "M0 -9 9 0 0 9 -9 0Z" })
-      : svg("circle", { r: term.type === "literal" ? "4" : "7" }),
-    svg("text", { y: "-11" }, label(term)));
-  if (term.type === "uri")
-    drawn.addEventListener("click", () => explore(term.value));
-  return drawn;
+function drawSpot({ term, x, y }: Spot, isEdge: boolean, explore: (iri: string) => void): View {
+  const onClick = term.type === "uri" ? () => explore(term.value) : undefined;
+  return el("g", { class: term.type, transform: `translate(${x} ${y})`, onClick }, el("title", {}, written(term)),
+    isEdge ? el("path", { class: "hyperedge", d: "M0 -9 9 0 0 9 -9 0Z" })
+      : el("circle", { r: term.type === "literal" ? "4" : "7" }),
+    el("text", { y: "-11" }, label(term)));
 }
 
 /** Draws the first links as a graph with a caption. */
-export function drawGraph(all: Link[], explore: (iri: string) => void): Element[] {
+export function drawGraph(all: Link[], explore: (iri: string) => void): View[] {
   const { links, edges } = foldEdges(all);
   if (links.length === 0)
     return [el("p", { class: "dim" }, "A graph needs rows with at least two columns.")];
@@ -105,12 +103,12 @@ export function drawGraph(all: Link[], explore: (iri: string) => void): Element[
     }
   }
   arrange([...spots.values()], lines);
-  const arrow = svg("marker", {
+  const arrow = el("marker", {
     id: "query-arrow", refX: "15", refY: "3", markerWidth: "7", markerHeight: "6", orient: "auto",
-  }, svg("path", { d: "M0 0 7 3 0 6Z" }));
+  }, el("path", { d: "M0 0 7 3 0 6Z" }));
   return [
-    el("div", { class: "scroll" },
-      svg("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": "the answer as a graph" },
+    el("div", { class: "scroll", tabindex: 0 },
+      el("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": "the answer as a graph" },
         arrow, ...lines.map(drawLine),
         ...[...spots.values()].map(spot => drawSpot(spot, edges.has(keyOf(spot.term)), explore)))),
     el("p", { class: "dim" }, links.length > linksMax && `The first ${linksMax} links. `,

@@ -1,6 +1,9 @@
 import "./query.css";
-import { session } from "./api";
-import { card, el, table, text } from "./dom";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { isRepeat } from "./action";
+import { ApiError, changeMilliseconds, describe, request } from "./api";
+import { agreesTo } from "./consent";
+import { button, card, Child, el, table, View, withCode } from "./dom";
 import { group } from "./format";
 import { edgesExample } from "./query-edges";
 import { drawGraph, Link, Term, written } from "./query-graph";
@@ -10,12 +13,16 @@ interface Rows { columns: string[]; rows: Row[] }
 interface Results { head: { vars: string[] }; results: { bindings: Record<string, Term>[] }; boolean?: boolean }
 type Described = Record<string, string | (string | Record<string, string>)[]>;
 
-const rowsMax = 500;
+const [rowsMax, undoMax] = [500, 20];
+const textsKey = "quil-queries";
 const answerBytesMax = 32 << 20;
 const rdfType = "http://www.w3.org/1999/02/22-rdf-syntax-ns#type";
 
 const examples: Record<string, string> = {
-  "Statements": "SELECT ?s ?p ?o {\n  { ?s ?p ?o } UNION { GRAPH ?g { ?s ?p ?o } }\n} LIMIT 60",
+  "Statements": "SELECT ?s ?p ?o {\n  { ?s ?p ?o } UNION { GRAPH ?g { ?s ?p ?o } }\n"
+    + "  # This leaves out the statements that describe stored files.\n"
+    + '  FILTER(!STRSTARTS(STR(?p), "urn:quilactors:os") && !(isIRI(?o) && STRSTARTS(STR(?o), "urn:quilactors:os")))\n'
+    + "} LIMIT 60",
   "Largest files": "SELECT ?bucket ?name ?size {\n  ?file osx:inBucket ?bucket ; os:FileName ?name ; os:FileSize ?size"
     + "\n} ORDER BY DESC(?size) LIMIT 20",
   "Graphs": "SELECT ?graph (COUNT(*) AS ?statements) {\n  GRAPH ?graph { ?s ?p ?o }\n} GROUP BY ?graph",
@@ -24,11 +31,20 @@ const examples: Record<string, string> = {
     + "  :charles :built :engine ; :knows :mary .\n}",
 };
 
-/** Decides by the first keyword after the PREFIX and BASE declarations. */
-function isUpdate(sparql: string): boolean {
-  return /^\s*(INSERT|DELETE|WITH|CLEAR|DROP|CREATE|LOAD|COPY|MOVE|ADD)\b/i
-    .test(sparql.replace(/<[^<>\s]*>|#.*|\bPREFIX\s+[^\s:]*:|\bBASE\b/gi, ""));
-}
+/** Leaves out IRIs, short strings, comments and declarations. */
+const keywordsOf = (sparql: string) =>
+  sparql.replace(/<[^<>\s]*>|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*'|#.*|\bPREFIX\s+[^\s:]*:|\bBASE\b/gi, " ");
+
+const isUpdate = (sparql: string) =>
+  /^\s*(INSERT|DELETE|WITH|CLEAR|DROP|CREATE|LOAD|COPY|MOVE|ADD)\b/i.test(keywordsOf(sparql));
+
+const canDelete = (sparql: string) =>
+  isUpdate(sparql) && /(?<![\w:?$])(DELETE|CLEAR|DROP|COPY|MOVE)(?![\w:])/i.test(keywordsOf(sparql));
+
+const deletion = {
+  title: "Statements would be lost", yes: "Run the update", no: "Cancel",
+  loss: "This update deletes or replaces every statement that it matches. That cannot be undone.",
+};
 
 /** The rows of a SELECT, the result of an ASK, or the triples of expanded JSON-LD. */
 function rowsOf(answer: Results | Described[]): Rows {
@@ -64,127 +80,99 @@ function linksOf({ columns, rows }: Rows): Link[] {
       : [{ from, to, by: areTriples ? rest[0]! : { type: "literal", value: columns[at + 1] } }]));
 }
 
-function button(title: string, press: () => void, className = ""): HTMLButtonElement {
-  const made = el("button", { type: "button", class: className }, title);
-  made.addEventListener("click", press);
-  return made;
+interface Result { summary: string; isRefused?: boolean; rows?: Rows; plan?: string }
+
+async function resultOf(answer: Response): Promise<Result> {
+  if (Number(answer.headers.get("content-length")) > answerBytesMax) {
+    await answer.body?.cancel();
+    throw new ApiError(413, "The result is too large to display", "add a LIMIT, or use `quil hg query`.");
+  }
+  if (answer.headers.get("content-type")?.startsWith("text/plain"))
+    return { summary: "Planned and run", plan: await answer.text() };
+  const body = await answer.json();
+  if ("inserted" in body)
+    return { summary: `${group(body.inserted)} inserted, ${group(body.deleted)} deleted` };
+  const rows = rowsOf(body);
+  const [count, cut] = [rows.rows.length, rows.rows.length > rowsMax ? ` (${rowsMax} are shown)` : ""];
+  return { summary: `${group(count)} ${count === 1 ? "row" : "rows"}${cut}`, rows };
 }
 
-/** SPARQL, with the answer as a table or a graph. */
-export class Query {
-  readonly root = el("main", { class: "query" });
-  private readonly editor = el("textarea", { rows: "7", spellcheck: "false", "aria-label": "SPARQL" });
-  private readonly status = el("span", { class: "dim", role: "status" }, "Run a query to see its result.");
-  private readonly shown = el("div");
-  private readonly stop = button("Stop", () => this.running?.abort());
-  private readonly asTable = button("Table", () => this.show(false));
-  private readonly asGraph = button("Graph", () => this.show(true));
-  private running?: AbortController;
-  private answer?: Rows;
-  private isGraph = false;
+/** The text of the editor, and before it those that an example or a click has replaced. They outlast a reload. */
+function useTexts(): [string[], (texts: string[]) => void] {
+  const [texts, setTexts] = useState<string[]>(() => JSON.parse(sessionStorage.getItem(textsKey) ?? "null")
+    ?? [examples.Statements]);
+  return [texts, next => {
+    setTexts(next.slice(-undoMax));
+    sessionStorage.setItem(textsKey, JSON.stringify(next.slice(-undoMax)));
+  }];
+}
 
-  constructor() {
-    this.editor.value = sessionStorage.getItem("quil-query") ?? examples.Statements;
-    this.editor.addEventListener("keydown", event => {
-      if (event.key === "Enter" && (event.ctrlKey || event.metaKey))
-        void this.run();
-    });
-    this.stop.hidden = true;
-    this.root.append(
-      card("SPARQL", "asking", this.editor, el("div", { class: "tools" },
-        button("Run", () => void this.run(), "go"), button("Explain", () => void this.run("?explain=analyze")),
-        this.stop, el("span", { class: "dim grow" }, "Ctrl+Enter runs it"),
-        ...Object.entries(examples)
-            .map(([name, sparql]) => button(name, () => this.editor.value = sparql, "example")))),
-      card("Result", "answer", el("div", { class: "tools" }, this.asTable, this.asGraph, this.status), this.shown));
-    this.show(false);
+/** SPARQL, with the answer as a table or a graph. It runs no query unasked, because the first one makes the node build
+ * its index. */
+export function Query(): View {
+  const [[texts, setTexts], [isGraph, setGraph]] = [useTexts(), useState(false)];
+  const [result, setResult] = useState<Result>({ summary: "Run a query to see its result." });
+  const [running, latest] = [useRef<{ stop?: AbortController }>(undefined), useRef(texts)];
+  const text = (latest.current = texts).at(-1)!;
+  const replace = (next: string) => next === latest.current.at(-1) || setTexts([...latest.current, next]);
+
+  async function run(sparql: string, parameters = ""): Promise<void> {
+    if (running.current || (canDelete(sparql) && !await agreesTo(deletion)))
+      return;
+    const [stop, started] = [isUpdate(sparql) ? undefined : new AbortController(), performance.now()];
+    running.current = { stop };
+    setResult({ summary: "Running…" });
+    const headers = { "content-type": `application/sparql-${stop ? "query" : "update"}` };
+    const init = { method: "POST", signal: stop?.signal, body: sparql, headers };
+    const next = await request(`sparql${parameters}`, init, resultOf, changeMilliseconds).then(
+      found => ({ ...found, summary: `${found.summary} in ${group(Math.round(performance.now() - started))} ms` }),
+      error => ({ summary: stop?.signal.aborted ? "Stopped." : describe(error), isRefused: true }));
+    running.current = undefined;
+    setResult(next);
   }
 
-  /** Runs no query unasked, because the first one makes the node build its index. */
-  async load(): Promise<void> {
-    this.editor.focus();
-  }
-
-  async refresh(): Promise<void> {
-    // Results are not polled.
-  }
-
-  private async run(parameters = ""): Promise<void> {
-    this.running?.abort();
-    const running = this.running = new AbortController();
-    const [sparql, started] = [this.editor.value, performance.now()];
-    this.answer = undefined;
-    this.stop.hidden = isUpdate(sparql);
-    this.show(this.isGraph);
-    this.tell("Running…");
-    try {
-      sessionStorage.setItem("quil-query", sparql);
-      const outcome = await this.take(await fetch(`/api/v1/sparql${parameters}`, {
-        method: "POST", signal: running.signal, body: sparql,
-        headers: {
-          "content-type": `application/sparql-${isUpdate(sparql) ? "update" : "query"}`,
-          accept: "application/json", "x-quil-csrf": session.csrf,
-        },
-      }));
-      this.tell(`${outcome} in ${group(Math.round(performance.now() - started))} ms`);
-    } catch (error) {
-      if (this.running === running)
-        this.tell(running.signal.aborted ? "Stopped." : (error as Error).message, "refused");
-    }
-    this.stop.hidden ||= this.running === running;
-  }
-
-  /** Renders a response and returns a short summary of it. */
-  private async take(answer: Response): Promise<string> {
-    if (Number(answer.headers.get("content-length")) > answerBytesMax) {
-      await answer.body?.cancel();
-      throw new Error("The result is too large to display: add a LIMIT, or use `quil hg query`.");
-    }
-    if (answer.headers.get("content-type")?.startsWith("text/plain")) {
-      this.shown.replaceChildren(el("pre", {}, await answer.text()));
-      return "Planned and run";
-    }
-    const body = await answer.json();
-    if (!answer.ok)
-      throw new Error([body.error.message, body.error.hint].filter(Boolean).join(" — "));
-    if ("inserted" in body)
-      return `${group(body.inserted)} inserted, ${group(body.deleted)} deleted`;
-    const count = (this.answer = rowsOf(body)).rows.length;
-    this.show(this.isGraph);
-    return `${group(count)} ${count === 1 ? "row" : "rows"}${count > rowsMax ? ` (${rowsMax} are shown)` : ""}`;
-  }
-
-  private show(isGraph: boolean): void {
-    this.isGraph = isGraph;
-    this.asTable.ariaPressed = String(!isGraph);
-    this.asGraph.ariaPressed = String(isGraph);
-    if (this.answer === undefined) {
-      this.shown.replaceChildren();
-    } else if (isGraph) {
-      this.shown.replaceChildren(...drawGraph(linksOf(this.answer), iri => this.explore(iri)));
-    } else {
-      const rows = table(this.answer.columns, "Nothing matches.");
-      rows.rows(this.answer.rows.slice(0, rowsMax).map(row => row.map(term => term && this.cell(term))));
-      this.shown.replaceChildren(rows.root);
-    }
-  }
-
-  /** An IRI is never rendered as a hyperlink, because stored data is untrusted. */
-  private cell(term: Term): HTMLElement {
-    if (term.type !== "uri")
-      return el("bdi", { title: term.datatype ?? "" }, written(term));
-    const short = written(term).replace(/([0-9a-f]{12})[0-9a-f]{52}/, "$1…");
-    return Object.assign(button(short, () => this.explore(term.value), "iri"), { title: term.value });
-  }
-
-  private explore(iri: string): void {
-    this.editor.value = `SELECT ?s ?p ?o {\n  VALUES (?s ?o) { (<${iri}> UNDEF) (UNDEF <${iri}>) }\n`
+  function explore(iri: string): void {
+    const sparql = `SELECT ?s ?p ?o {\n  VALUES (?s ?o) { (<${iri}> UNDEF) (UNDEF <${iri}>) }\n`
       + "  { ?s ?p ?o } UNION { GRAPH ?g { ?s ?p ?o } }\n} LIMIT 100";
-    void this.run();
+    replace(sparql);
+    void run(sparql);
   }
 
-  private tell(message: string, className = "dim"): void {
-    text(this.status, message);
-    this.status.className = className;
-  }
+  const start = (name: string, parameters: string, look: string) => el("button", {
+    "type": "button", "class": look, "aria-disabled": running.current && true,
+    "onClick": (event: Event) => isRepeat(event) || run(text, parameters),
+  }, name);
+  return el("main", { class: "query" },
+    card("SPARQL", "asking",
+      el("textarea", {
+        "rows": 7, "spellcheck": false, "aria-label": "SPARQL", "value": text,
+        "onInput": (event: Event) => setTexts([...texts.slice(0, -1), (event.target as HTMLTextAreaElement).value]),
+        "onKeyDown": (event: KeyboardEvent) =>
+          event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.repeat && run(text),
+      }),
+      el("div", { class: "tools" }, start("Run", "", "button primary"), start("Explain", "?explain=analyze", "button"),
+        running.current?.stop && button("Stop", () => running.current?.stop?.abort()),
+        el("span", { class: "dim grow" }, "Ctrl+Enter runs it"),
+        texts.length > 1 && button("Previous query", () => setTexts(texts.slice(0, -1))),
+        Object.entries(examples).map(([name, sparql]) => button(name, () => replace(sparql), { class: "example" })))),
+    card("Result", "answer",
+      el("div", { class: "tools" }, button("Table", () => setGraph(false), { "aria-pressed": !isGraph }),
+        button("Graph", () => setGraph(true), { "aria-pressed": isGraph }),
+        el("span", { class: result.isRefused ? "refused" : "dim", role: "status" }, withCode(result.summary))),
+      useMemo(() => viewOf(result, isGraph, explore), [result, isGraph])));
+}
+
+function viewOf({ rows, plan }: Result, isGraph: boolean, explore: (iri: string) => void): Child {
+  if (!rows)
+    return plan && el("pre", { tabindex: 0 }, plan);
+  const cells = rows.rows.slice(0, rowsMax).map(row => row.map(term => term && cell(term, explore)));
+  return isGraph ? drawGraph(linksOf(rows), explore) : table(rows.columns, cells, "Nothing matches.");
+}
+
+/** An IRI is never rendered as a hyperlink, because stored data is untrusted. */
+function cell(term: Term, explore: (iri: string) => void): View {
+  if (term.type !== "uri")
+    return el("bdi", { title: term.datatype }, written(term));
+  const short = written(term).replace(/([0-9a-f]{12})[0-9a-f]{52}/, "$1…");
+  return button(short, () => explore(term.value), { class: "iri", title: term.value });
 }

@@ -1,9 +1,11 @@
 import "./services.css";
-import { Action } from "./action";
-import { el } from "./dom";
+import { Action, when } from "./action";
+import { ApiError } from "./api";
+import { el, note, View } from "./dom";
 import { group, time } from "./format";
 import { sharing } from "./key-sharing";
-import { call, Listing, ServiceCard } from "./service-card";
+import { call, pagedCard, PagedListing } from "./service-card";
+import { copyable } from "./widgets";
 
 interface Queue { Name: string; Arn: string; Visible: number; InFlight: number; Delayed: number; DeadLetters?: string }
 interface Received { Body: string; ReceiptHandle: string }
@@ -25,35 +27,65 @@ const action = (name: string, operation: string, input: object, warning?: string
   ({ name, warning, run: () => call(operation, input) });
 const show = (name: string, operation: string, input: object): Action =>
   ({ name, run: async () => JSON.stringify(await call(operation, input), null, 2) });
-const when = (condition: boolean, ...acts: Action[]) => condition ? acts : [];
 
-async function arnOf(QueueUrl: string): Promise<string> {
-  const input = { QueueUrl, AttributeNames: ["QueueArn"] };
-  return (await call<{ Attributes: { QueueArn: string } }>("sqs/GetQueueAttributes", input)).Attributes.QueueArn;
+async function attributesOf(QueueUrl: string): Promise<Record<string, string | undefined>> {
+  const input = { QueueUrl, AttributeNames: ["All"] };
+  return (await call<{ Attributes: Record<string, string> }>("sqs/GetQueueAttributes", input)).Attributes;
 }
 
-const queueFields = { "visibility, seconds": "", "dead-letter queue": "", "maximum receives": "5" };
+const arnOf = async (QueueUrl: string) => (await attributesOf(QueueUrl)).QueueArn!;
 
-async function attributes([visibility, deadLetters, maxReceiveCount]: string[]): Promise<object> {
+const queueFields = ([visibility, deadLetters, receives]: string[]) =>
+  ({ "visibility, seconds": visibility, "dead-letter queue": deadLetters, "maximum receives": receives });
+
+/** Only the attributes whose fields differ from those before. */
+async function attributes([visibility, deadLetters, maxReceiveCount]: string[], before: string[]): Promise<object> {
+  if (deadLetters === "" && maxReceiveCount !== before[2] && maxReceiveCount !== "")
+    throw new Error("The maximum of receives applies only with a dead-letter queue.");
   return {
-    VisibilityTimeout: visibility || null,
-    RedrivePolicy: deadLetters ? JSON.stringify({ deadLetterTargetArn: await arnOf(deadLetters), maxReceiveCount })
-      : null,
+    VisibilityTimeout: visibility === before[0] ? null : visibility,
+    RedrivePolicy: deadLetters === before[1] && maxReceiveCount === before[2] ? null
+      : deadLetters && JSON.stringify({ deadLetterTargetArn: await arnOf(deadLetters), maxReceiveCount }),
   };
 }
 
-const queues: Listing<Queue> = {
+const newQueue = ["", "", "5"];
+
+const isAbsent = (error: unknown) => error instanceof ApiError && [400, 404].includes(error.status);
+
+/** CreateQueue also succeeds for a queue that exists. */
+async function createQueue(QueueName: string, ...values: string[]): Promise<unknown> {
+  if (await call("sqs/GetQueueUrl", { QueueName }).catch(error => isAbsent(error) ? false : Promise.reject(error)))
+    throw new Error(`The queue ${QueueName} exists.`);
+  const Attributes = { FifoQueue: QueueName.endsWith(".fifo"), ...await attributes(values, newQueue) };
+  return call("sqs/CreateQueue", { QueueName, Attributes });
+}
+
+function changing(QueueUrl: string): Action {
+  let before: string[] = [];
+  return {
+    name: "change",
+    prepare: async () => {
+      const { VisibilityTimeout = "", RedrivePolicy } = await attributesOf(QueueUrl);
+      const { deadLetterTargetArn = "", maxReceiveCount = 5 } = JSON.parse(RedrivePolicy || "{}");
+      before = [VisibilityTimeout, deadLetterTargetArn.split(":").pop(), String(maxReceiveCount)];
+      return { fields: queueFields(before) };
+    },
+    run: async (...all) => call("sqs/SetQueueAttributes", { QueueUrl, Attributes: await attributes(all, before) }),
+  };
+}
+
+const queues: PagedListing<Queue> = {
   title: "Queues", from: ["sqs/DescribeQueues", "Queues"], empty: "No queues yet.",
   columns: ["queue", "visible", "in flight", "delayed", "dead letters"],
   cells: queue => [queue.Name, group(queue.Visible), group(queue.InFlight), group(queue.Delayed), queue.DeadLetters],
   add: {
-    name: "new queue", fields: { "name; end it in .fifo for order": "", ...queueFields },
-    run: async (QueueName, ...rest) => call("sqs/CreateQueue",
-      { QueueName, Attributes: { FifoQueue: QueueName.endsWith(".fifo"), ...await attributes(rest) } }),
+    name: "new queue", run: createQueue,
+    fields: { name: { isRequired: true, hint: "End it in `.fifo` to keep the order." }, ...queueFields(newQueue) },
   },
   acts: ({ Name: QueueUrl, Arn: SourceArn }) => [
     {
-      name: "send", fields: { message: "", ...QueueUrl.endsWith(".fifo") && { group: "default" } },
+      name: "send", fields: { message: { lines: "" }, ...QueueUrl.endsWith(".fifo") && { group: "default" } },
       run: (MessageBody, MessageGroupId) => call("sqs/SendMessage",
         { QueueUrl, MessageBody, MessageGroupId, MessageDeduplicationId: MessageGroupId && crypto.randomUUID() }),
     },
@@ -63,7 +95,7 @@ const queues: Listing<Queue> = {
         .Messages.map(message => message.Body).join("\n") || "The queue is empty.",
     },
     {
-      name: "receive", warning: "its next message is shown here and deleted",
+      name: "receive", warning: "Its next message is shown here and deleted.",
       run: async () => {
         const input = { QueueUrl, WaitTimeSeconds: 0 };
         const { Messages } = await call<{ Messages?: Received[] }>("sqs/ReceiveMessage", input);
@@ -74,13 +106,10 @@ const queues: Listing<Queue> = {
       },
     },
     show("show", "sqs/GetQueueAttributes", { QueueUrl, AttributeNames: ["All"] }),
-    {
-      name: "change", fields: queueFields,
-      run: async (...values) => call("sqs/SetQueueAttributes", { QueueUrl, Attributes: await attributes(values) }),
-    },
-    action("redrive", "sqs/StartMessageMoveTask", { SourceArn }),
-    action("purge", "sqs/PurgeQueue", { QueueUrl }, "all its messages are lost"),
-    action("delete", "sqs/DeleteQueue", { QueueUrl }, "the queue and all its messages are lost"),
+    changing(QueueUrl),
+    action("redrive", "sqs/StartMessageMoveTask", { SourceArn }, "Its messages return to the queues they came from."),
+    action("purge", "sqs/PurgeQueue", { QueueUrl }, "All its messages are lost."),
+    action("delete", "sqs/DeleteQueue", { QueueUrl }, "The queue and all its messages are lost."),
   ],
 };
 
@@ -122,7 +151,7 @@ const signing = (KeyId: string): Action[] => [
   },
 ];
 
-const keys: Listing<Key> = {
+const keys: PagedListing<Key> = {
   title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "No keys yet.",
   columns: ["key", "spec", "state", "version"],
   cells: key => [key.Aliases.join(", ") || key.KeyId, key.KeySpec, key.KeyState, key.Version],
@@ -138,11 +167,11 @@ const keys: Listing<Key> = {
     ...when(KeyState === "Enabled",
       ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId }), ...signing(KeyId)),
       ...when(KeySpec === symmetric, ...encrypting(KeyId), action("rotate", "kms/RotateKeyOnDemand", { KeyId })),
-      action("disable", "kms/DisableKey", { KeyId })),
+      action("disable", "kms/DisableKey", { KeyId }, "What it has encrypted cannot be read until it is enabled.")),
     ...when(KeyState !== "PendingDeletion", ...sharing(KeyId)),
     ...when(KeyState === "Disabled", action("enable", "kms/EnableKey", { KeyId })),
     KeyState === "PendingDeletion" ? action("restore", "kms/CancelKeyDeletion", { KeyId })
-      : action("delete", "kms/ScheduleKeyDeletion", { KeyId }, "in 30 days all that it encrypted is lost"),
+      : action("delete", "kms/ScheduleKeyDeletion", { KeyId }, "In 30 days all that it encrypted is lost."),
   ],
 };
 
@@ -152,7 +181,7 @@ async function targetOf(name: string): Promise<string> {
     ? `arn:aws:sns:us-east-1:${await field("Account", "sts/GetCallerIdentity", {})}:${name.slice(4)}` : arnOf(name);
 }
 
-const schedules: Listing<Schedule> = {
+const schedules: PagedListing<Schedule> = {
   title: "Schedules", from: ["scheduler/ListSchedules", "Schedules"], empty: "No schedules yet.",
   columns: ["schedule", "when", "target", "next", "last error"],
   cells: one => [
@@ -164,7 +193,12 @@ const schedules: Listing<Schedule> = {
     name: "new schedule",
     fields: {
       name: "", when: "rate(5 minutes)", zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-      "queue, or topic as sns/bell": "", message: "",
+      target: {
+        isRequired: true,
+        hint: "A queue, or an MQTT topic such as `sns/bell`. A topic need not be created, and only its subscribers "
+          + "get the message.",
+      },
+      message: { lines: "" },
     },
     run: async (Name, ScheduleExpression, ScheduleExpressionTimezone, to, Input) => call("scheduler/CreateSchedule",
       { Name, ScheduleExpression, ScheduleExpressionTimezone, Target: { Arn: await targetOf(to), Input } }),
@@ -178,11 +212,11 @@ const schedules: Listing<Schedule> = {
         State: State === "ENABLED" ? "DISABLED" : "ENABLED",
       }),
     },
-    action("delete", "scheduler/DeleteSchedule", { Name, GroupName }, "it never fires again"),
+    action("delete", "scheduler/DeleteSchedule", { Name, GroupName }, "It never fires again."),
   ],
 };
 
-const tasks: Listing<Task> = {
+const tasks: PagedListing<Task> = {
   title: "Tasks", from: ["task/List", "Tasks"], empty: "No tasks.",
   columns: ["task", "state", "priority", "tries", "worker"],
   cells: task => [task.Id, task.State, task.Priority, task.Tries, task.Worker],
@@ -192,11 +226,11 @@ const tasks: Listing<Task> = {
   },
   acts: ({ Id, State }) => [
     show("show", "task/Get", { Id }),
-    ...when(State === "Queued" || State === "Running", action("cancel", "task/Cancel", { Id }, "it will not finish")),
+    ...when(State === "Queued" || State === "Running", action("cancel", "task/Cancel", { Id }, "It will not finish.")),
   ],
 };
 
-const leases: Listing<Lease> = {
+const leases: PagedListing<Lease> = {
   title: "Leases", from: ["lease/List", "Leases"], empty: "No lease is held.",
   columns: ["lease", "owner", "token", "seconds left"],
   cells: lease => [lease.Name, lease.Owner, lease.Token, group(Math.ceil(lease.SecondsLeft))],
@@ -206,7 +240,7 @@ const leases: Listing<Lease> = {
   },
   acts: ({ Name, Token }) => [
     action("renew", "lease/Renew", { Name, Token }),
-    action("release", "lease/Release", { Name, Token }, "its holder may still be at work"),
+    action("release", "lease/Release", { Name, Token }, "Its holder may still be at work."),
   ],
 };
 
@@ -215,14 +249,18 @@ function unusedName(policies: string[], number = 1): string {
   return policies.includes(name) ? unusedName(policies, number + 1) : name;
 }
 
-const users: Listing<User> = {
+const users: PagedListing<User> = {
   title: "Access", from: ["iam/DescribeUsers", "Users"], empty: "There is only the root key.",
   columns: ["user", "keys", "policies"],
   cells: user =>
     [user.UserName, user.Keys.map(key => `${key.AccessKeyId} ${key.Status}`).join(", "), user.Policies.join(", ")],
   add: { name: "new user", fields: { name: "" }, run: UserName => call("iam/CreateUser", { UserName }) },
   acts: ({ UserName, Keys, Policies }) => [
-    show("new key", "iam/CreateAccessKey", { UserName }),
+    {
+      name: "new key",
+      run: async () => el("div", {}, note("Copy the secret now, because it is not shown again."),
+        copyable(JSON.stringify(await call("iam/CreateAccessKey", { UserName }), null, 2), "the key")),
+    },
     {
       name: "allow", fields: { policy: unusedName(Policies), actions: "s3:GetObject, s3:ListBucket", resources: "*" },
       run: async (PolicyName, ...lists) => {
@@ -238,23 +276,25 @@ const users: Listing<User> = {
       run: async PolicyName => decodeURIComponent(
         (await call<{ PolicyDocument: string }>("iam/GetUserPolicy", { UserName, PolicyName })).PolicyDocument),
     }, {
-      name: "drop policy", fields: { policy: Policies }, warning: "its rules no longer apply",
+      name: "drop policy", fields: { policy: Policies }, warning: "Its rules no longer apply.",
       run: PolicyName => call("iam/DeleteUserPolicy", { UserName, PolicyName }),
     }),
     ...when(Keys.length > 0, {
-      name: "revoke", fields: { key: Keys.map(key => key.AccessKeyId) }, warning: "this is permanent",
+      name: "revoke", fields: { key: Keys.map(key => key.AccessKeyId) }, warning: "The key stops working for good.",
       run: AccessKeyId => call("iam/DeleteAccessKey", { AccessKeyId }),
     }),
-    ...when(Keys.length + Policies.length === 0, action("delete", "iam/DeleteUser", { UserName }, "this is permanent")),
+    ...when(Keys.length + Policies.length === 0,
+      action("delete", "iam/DeleteUser", { UserName }, "The user is deleted for good.")),
   ],
 };
 
 const publish = (name: string, Retain: boolean): Action => ({
-  name, fields: { topic: "", message: "", QoS: ["1", "0", "2"] },
+  name, fields: { topic: "", message: { lines: "" }, QoS: ["1", "0", "2"] },
+  help: Retain ? "It replaces the message that the topic retains, if there is one." : undefined,
   run: (Topic, Text, Qos) => call("ipc/Publish", { Topic, Text, Qos, Retain }),
 });
 
-const sessions: Listing<Session> = {
+const sessions: PagedListing<Session> = {
   title: "MQTT sessions", from: ["ipc/ListSessions", "Sessions"], empty: "No sessions.",
   columns: ["client", "user", "state", "filters", "waiting", "dropped"],
   cells: one =>
@@ -262,34 +302,23 @@ const sessions: Listing<Session> = {
   add: publish("publish", false),
   acts: ({ ClientId }) => [
     show("show", "ipc/GetSession", { ClientId }),
-    action("remove", "ipc/DeleteSession", { ClientId }, "it is disconnected, and its queued messages are lost"),
+    action("remove", "ipc/DeleteSession", { ClientId }, "It is disconnected, and its queued messages are lost."),
   ],
 };
 
-const retained: Listing<Retained> = {
+const retained: PagedListing<Retained> = {
   title: "Retained messages", from: ["ipc/ListRetained", "Messages"], empty: "No retained messages.",
   columns: ["topic", "QoS", "bytes", "preview"],
   cells: one => [one.Topic, one.Qos, group(one.Bytes), one.Preview],
   add: publish("retain", true),
   acts: ({ Topic }) => [
     show("show", "ipc/GetRetained", { Topic }),
-    action("remove", "ipc/DeleteRetained", { Topic }, "new subscribers get nothing"),
+    action("remove", "ipc/DeleteRetained", { Topic }, "New subscribers get nothing."),
   ],
 };
 
 /** Queues, keys, schedules, tasks, leases, access keys and the state of MQTT. */
-export class Services {
-  private readonly cards = [queues, keys, schedules, tasks, leases, users, sessions, retained]
-    .map(one => new ServiceCard<unknown>(one));
-  readonly root = el("main", { class: "services" }, ...this.cards.map(one => one.root));
-  readonly pollMilliseconds = 3000;
-
-  /** Loads the cards in sequence: without a quorum each request blocks for seconds, and a browser has few
-   * connections. */
-  async load(): Promise<void> {
-    for (const one of this.cards) {
-      if (this.root.isConnected)
-        await one.load();
-    }
-  }
+export function Services(): View {
+  return el("main", { class: "services" },
+    [queues, keys, schedules, tasks, leases, users, sessions, retained].map(one => pagedCard<unknown>(one)));
 }

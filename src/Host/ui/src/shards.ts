@@ -1,10 +1,14 @@
-import { describe, get, Items, Member, Members, post, session, Shard, ShardPlan } from "./api";
-import { card, el, placeholder, stat, text } from "./dom";
-import { bytes, group, who } from "./format";
 import "./shards.css";
+import { Action, when } from "./action";
+import { addressWith, useParameter } from "./address";
+import { Items, Member, Members, post, session, Shard, ShardPlan } from "./api";
+import { useGet } from "./data";
+import { buttons } from "./dialogs";
+import { card, el, facts, note, placeholder, stats, verdict, View } from "./dom";
+import { bytes, group, who } from "./format";
 
 /** A symbol for each coverage class, so that colour is not the only cue. */
-const signs: Record<string, string> = { healthy: "", warning: "!", "halt-risk": "✕" };
+const signs: Record<string, string> = { "healthy": "", "warning": "!", "halt-risk": "✕" };
 
 /** With more shards than this, a phone shows only the number, class and size bar of each. */
 const roomyMax = 32;
@@ -12,151 +16,84 @@ const roomyMax = 32;
 const shardsMax = 256;
 
 /** All shards as a grid, and one of them in full. */
-export class Shards {
-  readonly root = el("main", { class: "shards" });
-  private readonly sums = {
-    shards: stat("shards"), size: stat("files"), atoms: stat("atoms"), lagging: stat("shards with lag"),
-  };
-  private readonly legend = el("p", { class: "legend" }, placeholder());
-  private readonly failure = el("p", { class: "error", role: "alert" });
-  private readonly grid = el("div", { class: "tiles" });
-  private readonly facts = el("dl");
-  private readonly step = el("span", { class: "dim" });
-  private readonly changes = [this.button("split", "Split all"), this.button("merge", "Merge in pairs")];
-  private readonly panel: HTMLElement;
-  private shards: Shard[] = [];
-  private members: Members = { aim: "", state: "", copies: false, frame: 0, items: [] };
-  private chosen?: number;
+export function Shards(): View {
+  const [shards, members] = [useGet<Items<Shard>>("shards").value?.items, useGet<Members>("members").value];
+  const [plan, chosen] = [useGet<ShardPlan>("shards/plan").value, useParameter("shard")];
+  const sum = (of: (shard: Shard) => number) => (shards ?? []).reduce((total, shard) => total + of(shard), 0);
+  const largest = Math.max(1, ...(shards ?? []).map(shard => shard.bytes));
+  const legend = shards && verdict(Object.entries(signs).map(([name, sign]) => el("span", {},
+    el("i", { class: name }, sign), `${sum(shard => Number(shard.coverage === name))} ${name}`)),
+    el("span", { class: "dim" }, shards.length === 0 ? "No shards yet." : "bars show relative size"));
+  const one = shards?.find(shard => String(shard.id) === chosen);
+  return el("main", { class: "shards" },
+    card("Shards", "map",
+      stats({
+        "shards": shards && group(shards.length), "files": shards && bytes(sum(shard => shard.bytes)),
+        "atoms": shards && group(sum(shard => shard.atoms)),
+        "shards with lag": shards && group(sum(shard => Math.min(1, lagging(shard, members).length))),
+      }),
+      el("p", { class: "legend" }, legend ?? placeholder()),
+      el("div", { class: `tiles ${shards && shards.length > roomyMax ? "many" : ""}` },
+        shards?.map(shard => tile(shard, lagging(shard, members).length, largest, shard === one))),
+      plan && changes(plan)),
+    card("Shard", `one ${one ? "open" : ""}`,
+      one && el("a", { "href": addressWith({ shard: "" }), "aria-label": "close" }, "✕"),
+      one && members ? facts(factsOf(one, members)) : note("Select a shard to see its details.")));
+}
 
-  constructor() {
-    const close = el("button", { type: "button", "aria-label": "close" }, "✕");
-    close.addEventListener("click", () => this.choose(undefined));
-    this.panel = card("Shard", "one", close, this.facts);
-    this.root.append(card("Shards", "map",
-      el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root)), this.legend, this.grid,
-      el("div", { class: "row actions" }, ...this.changes, this.step), this.failure), this.panel);
-    this.showChosen();
-  }
+function changes({ shards, goal, step, text }: ShardPlan): View {
+  const change = (name: string, path: string, count: number): Action => ({
+    name, done: "Resharding has begun.", run: () => post(`shards/${path}`),
+    warning: `The network will have ${counted(count, "shard")}. Every member copies all atoms for that.`,
+  });
+  return step !== "steady" ? note(`Resharding to ${counted(goal, "shard")}: ${text}.`)
+    : !session.allowWrite ? note("Start the node with `--allow-write` to change the shards.")
+    : el("div", { class: "buttons" }, buttons([
+      ...when(shards < shardsMax, change("Split all", "split", 2 * shards)),
+      ...when(shards > 1, change("Merge in pairs", "merge", shards / 2)),
+    ]));
+}
 
-  async load(): Promise<void> {
-    const [shards, members, plan] = await Promise.all(
-      [get<Items<Shard>>("shards"), get<Members>("members"), get<ShardPlan>("shards/plan")]);
-    this.showPlan(plan);
-    [this.shards, this.members] = [shards.items, members];
-    this.showSums();
-    this.showTiles();
-    this.showChosen();
-  }
+/** The members that should hold the shard but are not known to have all of its committed content. */
+function lagging(shard: Shard, members?: Members): Member[] {
+  return (shard.epoch === 0 ? [] : members?.items ?? [])
+    .filter(member => ["Active", "Leaving"].includes(member.state) && !shard.members.includes(member.address));
+}
 
-  private button(path: string, label: string): HTMLButtonElement {
-    const button = el("button", { type: "button", "data-path": path, disabled: "" }, label);
-    button.addEventListener("blur", () => text(button, label));
-    button.addEventListener("click", async () => {
-      // Ask for confirmation: resharding makes every member copy all atoms.
-      if (button.textContent === label) {
-        text(button, `Really ${path}?`);
-        return;
-      }
-      text(button, label);
-      try {
-        this.showPlan(await post<ShardPlan>(`shards/${path}`));
-        text(this.failure, "");
-      } catch (error) {
-        text(this.failure, describe(error));
-      }
-    });
-    return button;
-  }
+function tile(shard: Shard, late: number, largest: number, isChosen: boolean): View {
+  const [away, holders] = [shard.unreachable.length, counted(shard.members.length, "holder")];
+  const lines = shard.epoch === 0 ? ["does not", "run here"] : [
+    bytes(shard.bytes), counted(shard.atoms, "atom"),
+    away > 0 ? `${shard.members.length - away} of ${holders}` : holders,
+    ...late === 0 ? [] : [`${late} ${late === 1 ? "lags" : "lag"}`],
+  ];
+  const title = `shard ${shard.id}: ${[shard.coverage, ...lines].join(", ")}`;
+  return el("a", {
+    "key": shard.id, "href": addressWith({ shard: String(shard.id) }), "class": shard.coverage, title,
+    "aria-current": isChosen || undefined, "style": `--share: ${100 * shard.bytes / largest}%`,
+  }, el("b", {}, `${shard.id}${signs[shard.coverage] ?? ""}`), lines.map(line => el("span", {}, line)));
+}
 
-  private showPlan(plan: ShardPlan): void {
-    const [split, merge] = this.changes;
-    const isOpen = session.allowWrite && plan.step === "steady";
-    [split.disabled, merge.disabled] = [!isOpen || plan.shards === shardsMax, !isOpen || plan.shards === 1];
-    text(this.step, plan.step !== "steady" ? `Resharding to ${counted(plan.goal, "shard")}: ${plan.text}.`
-      : session.allowWrite ? "" : "Read-only: start the node with --allow-write to change the shards.");
-  }
-
-  /** The members that should hold the shard but are not known to have all of its committed content. */
-  private lagging(shard: Shard): Member[] {
-    return shard.epoch === 0 ? [] : this.members.items.filter(
-      member => ["Active", "Leaving"].includes(member.state) && !shard.members.includes(member.address));
-  }
-
-  private showSums(): void {
-    const sum = (of: (shard: Shard) => number) => this.shards.reduce((all, shard) => all + of(shard), 0);
-    this.sums.shards.set(group(this.shards.length));
-    this.sums.size.set(bytes(sum(shard => shard.bytes)));
-    this.sums.atoms.set(group(sum(shard => shard.atoms)));
-    this.sums.lagging.set(group(sum(shard => Math.min(1, this.lagging(shard).length))));
-    this.legend.replaceChildren(...Object.entries(signs).map(([name, sign]) => el("span", {},
-      el("i", { class: name }, sign), `${sum(shard => shard.coverage === name ? 1 : 0)} ${name}`)),
-      el("span", { class: "dim" }, this.shards.length === 0 ? "No shards yet." : "bars show relative size"));
-  }
-
-  // Tiles are updated in place so that they keep focus.
-  private showTiles(): void {
-    if (this.grid.children.length !== this.shards.length)
-      this.grid.replaceChildren(...this.shards.map((_, at) => this.tile(at)));
-    this.grid.classList.toggle("many", this.shards.length > roomyMax);
-    const largest = Math.max(1, ...this.shards.map(shard => shard.bytes));
-    this.shards.forEach((shard, at) => {
-      const tile = this.grid.children[at] as HTMLElement;
-      const late = this.lagging(shard).length;
-      const lines = shard.epoch === 0 ? ["does not", "run here", "", ""] : [
-        bytes(shard.bytes), counted(shard.atoms, "atom"), counted(shard.members.length, "holder"),
-        late === 0 ? "" : `${late} ${late === 1 ? "lags" : "lag"}`,
-      ];
-      [`${shard.id}${signs[shard.coverage] ?? ""}`, ...lines].forEach((line, row) => text(tile.children[row], line));
-      tile.className = shard.coverage;
-      tile.title = `shard ${shard.id}: ${[shard.coverage, ...lines].filter(line => line !== "").join(", ")}`;
-      tile.setAttribute("aria-label", tile.title);
-      tile.style.setProperty("--share", `${100 * shard.bytes / largest}%`);
-    });
-  }
-
-  private tile(at: number): HTMLElement {
-    const tile = el("button", { type: "button" }, el("b"), el("span"), el("span"), el("span"),
-      el("span", { class: "warn" }));
-    tile.addEventListener("click", () => this.choose(at));
-    return tile;
-  }
-
-  private choose(at: number | undefined): void {
-    this.chosen = at;
-    this.showChosen();
-  }
-
-  private showChosen(): void {
-    [...this.grid.children].forEach((tile, at) => tile.setAttribute("aria-pressed", String(at === this.chosen)));
-    const shard = this.shards[this.chosen ?? -1] as Shard | undefined;
-    this.panel.classList.toggle("open", shard !== undefined);
-    const facts = shard === undefined ? [["", "Select a shard to see its details."]] : this.factsOf(shard);
-    if (this.facts.children.length !== 2 * facts.length)
-      this.facts.replaceChildren(...facts.flatMap(() => [el("dt"), el("dd")]));
-    facts.flat().forEach((words, at) => text(this.facts.children[at], words));
-  }
-
-  private factsOf(shard: Shard): string[][] {
-    const names = (addresses: string[]) => addresses.map(address =>
-      who(this.members.items.find(member => member.address === address)?.name ?? "", address)).join(", ") || "nobody";
-    const first = [["number", String(shard.id)], ["class", shard.coverage], ["address", shard.address ?? "–"]];
-    if (shard.epoch === 0)
-      return [...first, ["state", "not running on this node"]];
-    const ago = Math.max(0, this.members.frame - shard.committedFrame);
-    return [
-      ...first, ["holders", names(shard.members)], ["lagging", names(this.lagging(shard).map(one => one.address))],
-      ["atoms", group(shard.atoms)], ["files", `${bytes(shard.bytes)} in ${group(shard.leaves)} chunks`],
-      ["epoch", group(shard.epoch)],
-      ...shard.committedFrame === 0 ? [["committed", "not yet"]] : [
-        ["committed", `in frame ${group(shard.committedFrame)}, ${counted(ago, "frame")} ago`],
-        ["content root", shard.contentRoot ?? "–"], ["chunk root", shard.chunkRoot ?? "–"],
-      ],
-    ];
-  }
+function factsOf(shard: Shard, members: Members): string[][] {
+  const names = (addresses: string[]) => addresses.map(address =>
+    who(members.items.find(member => member.address === address)?.name ?? "", address)).join(", ") || "nobody";
+  const first = [["number", String(shard.id)], ["class", shard.coverage], ["address", shard.address ?? "–"]];
+  if (shard.epoch === 0)
+    return [...first, ["state", "not running on this node"]];
+  const ago = Math.max(0, members.frame - shard.committedFrame);
+  return [
+    ...first, ["holders", names(shard.members)], ["unreachable", names(shard.unreachable)],
+    ["lagging", names(lagging(shard, members).map(one => one.address))],
+    ["atoms", group(shard.atoms)], ["files", `${bytes(shard.bytes)} in ${group(shard.leaves)} chunks`],
+    ["epoch", group(shard.epoch)],
+    ...shard.committedFrame === 0 ? [["committed", "not yet"]] : [
+      ["committed", `in frame ${group(shard.committedFrame)}, ${counted(ago, "frame")} ago`],
+      ["content root", shard.contentRoot ?? "–"], ["chunk root", shard.chunkRoot ?? "–"],
+    ],
+  ];
 }
 
 function counted(count: number, thing: string): string {
-  const amount = count < 1000 ? group(count)
-    : new Intl.NumberFormat("en", { notation: "compact" }).format(count);
+  const amount = count < 1000 ? group(count) : new Intl.NumberFormat("en", { notation: "compact" }).format(count);
   return `${amount} ${thing}${count === 1 ? "" : "s"}`;
 }

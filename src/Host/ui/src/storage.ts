@@ -1,7 +1,8 @@
 import "./storage.css";
-import { get } from "./api";
-import { card, el, note, placeholder, stats, table } from "./dom";
+import { useGet } from "./data";
+import { card, el, note, placeholder, state, stats, table, verdict, View, warning } from "./dom";
 import { bytes, group, time } from "./format";
+import { bar } from "./widgets";
 
 interface Holder {
   name: string; zone?: string; addresses: string[]; state: string; reason?: string;
@@ -23,39 +24,30 @@ const dots: Record<string, string> = {
 };
 
 /** The account's holders: capacity, the weakest stripe, and the steward's running work. */
-export class Storage {
-  private readonly capacity = el("div", {}, placeholder());
-  private readonly weakest = el("div", {}, placeholder());
-  private readonly work = table(["work", "progress", "done", "waiting for"], "No repair or other work is running.");
-  private readonly holders = table(["holder", "state", "zone", "usage", "used", "pieces", "damaged", "note"],
-    "No holders yet. Try them with: quil up --holders 7");
-  readonly root = el("main", { class: "storage" },
-    card("Capacity", "half", this.capacity), card("Weakest stripe", "half", this.weakest),
-    card("Running work", "work", this.work.root), card("Holders", "holders", this.holders.root));
-  readonly pollMilliseconds = 2000;
-
-  async load(): Promise<void> {
-    const status = await get<StorageStatus>("storage/status");
-    this.capacity.replaceChildren(...capacityOf(status));
-    this.weakest.replaceChildren(...healthOf(status), ...status.problems.map(one => el("p", { class: "warn" }, one)));
-    this.work.rows(status.work.map(work => {
-      const name = `${work.kind.toLowerCase()} ${work.holder ?? ""}`;
-      return [name, bar(name, work.done, work.total), amountOf(work), work.waitsFor];
-    }));
-    this.holders.rows(status.holders.map(holder => [
-      el("span", { title: holder.addresses.join("\n") }, holder.name),
-      el("span", { class: "figure" }, el("span", { class: `dot ${dots[holder.state] ?? ""}` }),
-        holder.state.toLowerCase()),
-      holder.zone, bar(`usage of ${holder.name}`, holder.usedBytes, holder.sizeBytes),
-      `${bytes(holder.usedBytes)} of ${bytes(holder.sizeBytes)}`, group(holder.pieces),
-      el("span", { class: holder.damagedPieces > 0 ? "error" : "" }, group(holder.damagedPieces)), holder.reason,
-    ]));
-  }
+export function Storage(): View {
+  const status = useGet<StorageStatus>("storage/status", { every: 2000 }).value;
+  const work = status?.work.map(one => {
+    const name = `${one.kind.toLowerCase()} ${one.holder ?? ""}`;
+    return [name, bar(name, one.done, one.total), amountOf(one), one.waitsFor];
+  });
+  const holders = status?.holders.map(holder => [
+    el("span", { title: holder.addresses.join("\n") }, holder.name),
+    state(holder.state.toLowerCase(), dots[holder.state]), holder.zone,
+    bar(`usage of ${holder.name}`, holder.usedBytes, holder.sizeBytes),
+    `${bytes(holder.usedBytes)} of ${bytes(holder.sizeBytes)}`, group(holder.pieces),
+    el("span", { class: holder.damagedPieces > 0 ? "error" : "" }, group(holder.damagedPieces)), holder.reason,
+  ]);
+  return el("main", { class: "storage" }, card("Capacity", "half", status ? capacityOf(status) : placeholder()),
+    card("Weakest stripe", "half", status ? verdict(healthOf(status), status.problems.map(warning)) : placeholder()),
+    card("Running work", "work",
+      table(["work", "progress", "done", "waiting for"], work, "No repair or other work is running.")),
+    card("Holders", "holders", table(["holder", "state", "zone", "usage", "used", "pieces", "damaged", "note"],
+      holders, "No holders yet. Try them with `quil up --holders 7`.")));
 }
 
-function capacityOf(status: StorageStatus): HTMLElement[] {
+function capacityOf(status: StorageStatus): View[] {
   if (status.code === undefined)
-    return [note("Every member stores every block. Add holders, then set a code: quil storage code 4/6")];
+    return [note("Every member stores every block. Add holders, then set a code with `quil storage code 4/6`.")];
   return [
     bar("used capacity", status.capacityBytes - status.freeBytes, status.capacityBytes),
     stats({
@@ -67,13 +59,13 @@ function capacityOf(status: StorageStatus): HTMLElement[] {
   ];
 }
 
-function healthOf(status: StorageStatus): HTMLElement[] {
+function healthOf(status: StorageStatus): View[] {
   if (status.weakest === undefined)
     return [note(status.stripes > 0 ? "Unknown until the steward answers." : "No stripes yet.")];
   const { available, needed, total } = status.weakest;
-  const state = available < needed ? "error" : available < total ? "warn" : "whole";
+  const look = available < needed ? "error" : available < total ? "warn" : "whole";
   return [
-    el("div", { class: `pieces ${state}`, "aria-hidden": "true" },
+    el("div", { class: `pieces ${look}`, "aria-hidden": "true" },
       ...Array.from({ length: total }, (_, index) => el("i", { class: index < available ? "available" : "" }))),
     stats({
       "pieces available": `${available} of ${total}`, stripes: group(status.stripes),
@@ -86,8 +78,4 @@ function healthOf(status: StorageStatus): HTMLElement[] {
 function amountOf({ kind, done, total }: Work): string {
   return kind === "Stripe" ? `${bytes(done)} of ${bytes(total)}`
     : `${group(done)} of ${group(total)} ${kind === "Repair" || kind === "Rewrite" ? "stripes" : "pieces"}`;
-}
-
-function bar(label: string, value: number, max: number): HTMLElement {
-  return el("progress", { "aria-label": label, value: String(value), max: String(Math.max(max, 1)) });
 }

@@ -1,7 +1,7 @@
 import "./storage.css";
 import "./validators.css";
-import { get } from "./api";
-import { amount, card, el, note, placeholder, stats, table } from "./dom";
+import { useGet } from "./data";
+import { amount, card, el, note, placeholder, stats, table, View } from "./dom";
 import { bytes, duration, group, quil, short } from "./format";
 
 interface Pay { count: number; units: string }
@@ -21,34 +21,26 @@ interface State {
 const goldenAngle = 137.5;
 
 /** The open consensus of the market that the account has joined, or else of the network's own. */
-export class Validators {
-  private readonly summary = el("div", {}, placeholder());
-  private readonly seats = el("div", {}, placeholder());
-  private readonly rows = table(
-    ["validator", "seats", "power", "bond", "proved", "votes", "missed votes", "frames led", "earned QUIL"],
-    "No validator has a seat. Try a local market with: quil up --market --validators 4 --ephemeral");
-  readonly root = el("main", { class: "storage" },
-    card("Open consensus (experimental)", "half", this.summary), card("Seats", "half", this.seats),
-    card("Validators", "", this.rows.root));
-  readonly pollMilliseconds = 4000;
-
-  async load(): Promise<void> {
-    const state = await get<State>("market/consensus");
-    this.summary.replaceChildren(...summaryOf(state));
-    this.seats.replaceChildren(...seatsOf(state));
-    this.rows.rows(state.validators.map(one => [
-      el("span", { class: "figure" }, seat(one.owner, state), el("code", { title: one.owner }, short(one.owner))),
-      one.draws > 0 ? `${one.seats} + ${one.draws} drawn` : one.seats, amount(one.powerUnits), amount(one.bondUnits),
-      bytes(one.provedBytes), group(one.votes.count), missed(one), group(one.frames.count),
-      amount(String(BigInt(one.votes.units) + BigInt(one.frames.units))),
-    ]));
-  }
+export function Validators(): View {
+  const state = useGet<State>("market/consensus").value;
+  const rows = state?.validators.map(one => [
+    el("span", { class: "figure" }, seat(one.owner, state), el("code", { title: one.owner }, short(one.owner))),
+    one.draws > 0 ? `${one.seats} + ${one.draws} drawn` : one.seats, amount(one.powerUnits), amount(one.bondUnits),
+    bytes(one.provedBytes), group(one.votes.count), missed(one), group(one.frames.count),
+    amount(String(BigInt(one.votes.units) + BigInt(one.frames.units))),
+  ]);
+  return el("main", { class: "storage" },
+    card("Open consensus (experimental)", "half", state ? summaryOf(state) : placeholder()),
+    card("Seats", "half", state ? seatsOf(state) : placeholder()),
+    card("Validators", "", table(
+      ["validator", "seats", "power", "bond", "proved", "votes", "missed votes", "frames led", "earned QUIL"], rows,
+      "No validator has a seat. Try a local market with `quil up --market --validators 4 --ephemeral`.")));
 }
 
-function summaryOf(state: State): HTMLElement[] {
+function summaryOf(state: State): View[] {
   if (state.state === "closed") {
     return [
-      note("Only the members vote. They can hand a market's ledger over with: quil market open-consensus"),
+      note("Only the members vote. They can hand a market's ledger over with `quil market open-consensus`."),
       ...state.votes.map(vote => note(`${short(vote.member)} voted for a target of ${quil(vote.targetUnits)} QUIL.`)),
     ];
   }
@@ -65,7 +57,7 @@ function summaryOf(state: State): HTMLElement[] {
   ];
 }
 
-function seatsOf(state: State): HTMLElement[] {
+function seatsOf(state: State): View[] {
   const count = state.seats.length;
   if (count === 0)
     return [note("There are no seats until consensus opens.")];
@@ -79,13 +71,13 @@ function seatsOf(state: State): HTMLElement[] {
 }
 
 /** Shows the validator's row in the table, or F for a founder. */
-function seat(owner: string, state: State): HTMLElement {
+function seat(owner: string, state: State): View {
   const row = state.validators.findIndex(one => one.owner === owner);
   return row < 0 ? el("span", { class: "seat founder", title: `founder ${short(owner)}` }, "F")
     : el("span", { class: "seat", title: short(owner), style: `--hue: ${165 + row * goldenAngle}` }, row + 1);
 }
 
-function missed({ missedVotes, votes }: Validator): HTMLElement | string {
+function missed({ missedVotes, votes }: Validator): View | string {
   const percent = 100 * missedVotes / (missedVotes + votes.count);
   return missedVotes === 0 ? "0"
     : el("span", { class: "figure warn" }, `${group(missedVotes)} (${percent.toFixed(1)} %)`);

@@ -1,78 +1,70 @@
-/** The small parts from which the pages of apps are built. */
-import { Child, el, placeholder, text } from "./dom";
-import { time } from "./format";
+/** The larger parts of pages. */
+import { h } from "preact";
+import { useContext, useEffect, useState } from "preact/hooks";
+import { Stale } from "./data";
+import { button, Child, el, View } from "./dom";
+import { duration, time } from "./format";
 
 export type Tone = "good" | "busy" | "warn" | "bad" | "plain";
 
-/** A part of a page that is drawn again only when its data changes, so that polls keep the focus and the selection. */
-export class Slot {
-  readonly root: HTMLElement;
-  private shown?: string;
+/** A tone is a judgement of the present, so old data has none. */
+export const badge = (label: string, tone: Tone = "plain") => h(Badge, { label, tone });
 
-  constructor(className = "", waiting: Child = placeholder()) {
-    this.root = el("div", { class: className }, waiting);
-  }
-
-  draw(data: unknown, content: () => Child[]): void {
-    if (this.shown === (this.shown = JSON.stringify([data])))
-      return;
-    const focused = this.root.contains(document.activeElement) ? document.activeElement : null;
-    this.root.replaceChildren(...el("div", {}, ...content()).childNodes);
-    if (focused)
-      findTwin(this.root, focused)?.focus({ preventScroll: true });
-  }
+function Badge({ label, tone }: { label: string; tone: Tone }): View {
+  return useContext(Stale) && tone !== "plain"
+    ? el("span", { class: "badge plain" }, `Was ${label.toLowerCase()}`)
+    : el("span", { class: `badge ${tone}` }, label);
 }
 
-const nameOf = (one: Element) => one.getAttribute("href") ?? one.ariaLabel ?? one.textContent;
-
-/** The link or button that has taken the place of one that was drawn again. */
-export function findTwin(within: Element, old: Element): HTMLElement | undefined {
-  return [...within.querySelectorAll<HTMLElement>(old.tagName)].find(one => nameOf(one) === nameOf(old));
-}
-
-export function badge(label: string, tone: Tone = "plain"): HTMLElement {
-  return el("span", { class: `badge ${tone}` }, label);
-}
-
-export function section(title: string, tools: Child[], ...content: Child[]): HTMLElement {
+export function section(title: string, tools: Child, ...content: Child[]): View {
   return el("section", { class: "card" },
-    el("div", { class: "card-head" }, el("h2", {}, title), el("div", { class: "buttons" }, ...tools)), ...content);
+    el("div", { class: "card-head" }, el("h2", {}, title), el("div", { class: "buttons" }, tools)), ...content);
 }
 
-export function emptyState(title: string, ...content: Child[]): HTMLElement {
+export function emptyState(title: string, ...content: Child[]): View {
   return el("div", { class: "empty-state" }, el("b", {}, title), el("p", { class: "dim" }, ...content));
 }
 
-export function callout(tone: Tone, content: Child[], ...tools: Child[]): HTMLElement {
+export function callout(tone: Tone, content: Child[], ...tools: Child[]): View {
   return el("div", { class: `callout ${tone}` }, el("p", {}, ...content), el("div", { class: "buttons" }, ...tools));
 }
 
-export function outsideLink(url: string): HTMLElement {
-  return el("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, url);
+export const outsideLink = (url: string) => el("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, url);
+
+export function bar(label: string, value: number, max: number): View {
+  return el("progress", { "aria-label": label, value, max: Math.max(max, 1) });
 }
 
-export function copyable(value: string, name: string): HTMLElement {
-  const lines = el("pre", {}, value);
-  const button = el("button", { type: "button", class: "button", "aria-label": `Copy: ${name}` }, "Copy");
-  button.addEventListener("click", () => {
-    getSelection()?.selectAllChildren(lines);
-    navigator.clipboard?.writeText(value).then(() => text(button, "Copied")).catch(() => undefined);
-  });
-  return el("div", { class: "copyable" }, lines, button);
+export const copyable = (value: string, name: string) => h(Copyable, { value, name });
+
+function Copyable({ value, name }: { value: string; name: string }): View {
+  const [label, setLabel] = useState("Copy");
+  const copy = () => navigator.clipboard.writeText(value).then(() => "Copied", () => "Not copied").then(setLabel);
+  return el("div", { class: "copyable" }, el("pre", { tabindex: 0 }, value),
+    button(label, copy, { "aria-label": `Copy: ${name}` }));
 }
 
-/** A time in the past. `updateAges` keeps it current. */
-export function age(timestamp: string): HTMLElement {
-  return el("time", { class: "age", datetime: timestamp, title: time(timestamp) }, ageText(timestamp));
+/** The time, in milliseconds since 1970. It draws its component again at this interval. */
+export function useNow(milliseconds: number): number {
+  const [, setTicks] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => setTicks(ticks => ticks + 1), milliseconds);
+    return () => clearInterval(timer);
+  }, [milliseconds]);
+  return Date.now();
 }
 
-export function updateAges(within: Element): void {
-  within.querySelectorAll<HTMLTimeElement>("time.age").forEach(one => text(one, ageText(one.dateTime)));
+/** How long ago something happened, to the second. */
+export const elapsed = (since: number) => h(Elapsed, { since });
+
+function Elapsed({ since }: { since: number }): View {
+  return el("span", { "aria-live": "off" }, duration(Math.max(0, useNow(1000) - since) / 1000));
 }
 
-function ageText(timestamp: string): string {
+/** A time in the past, roughly. */
+export function age(timestamp: string): View {
   const minutes = Math.floor((Date.now() - Date.parse(timestamp)) / 60_000);
-  if (minutes < 60)
-    return minutes < 1 ? "just now" : `${minutes} min ago`;
-  return minutes < 48 * 60 ? `${Math.floor(minutes / 60)} h ago` : `${Math.floor(minutes / (24 * 60))} days ago`;
+  const text = minutes < 1 ? "just now" : minutes < 60 ? `${minutes} min ago`
+    : minutes < 48 * 60 ? `${Math.floor(minutes / 60)} h ago` : `${Math.floor(minutes / (24 * 60))} days ago`;
+  return el("time", { class: "age", datetime: timestamp, title: time(timestamp) }, text);
 }
