@@ -71,8 +71,7 @@ sealed class AppChangeReplies(AdminContext context)
         do
             progress = await ProgressAsync(apps, name, rollout, progress?.Step, cancel);
         while (progress.Step is not null);
-        return progress.Result ?? throw new AdminException(
-            409, AdminErrors.Conflict, string.Join('\n', ["The change has failed, and is not in effect.", progress.Error,
-                .. progress.Output]));
+        return progress.Result ?? throw new AdminException(409, AdminErrors.Conflict,
+            string.Join('\n', ["The change has failed, and is not in effect.", progress.Error, .. progress.Output]));
     }
 }

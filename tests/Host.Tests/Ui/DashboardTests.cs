@@ -22,7 +22,8 @@ public class DashboardTests
         running.Node.Files.Answer(new CompleteUpload(begun.UploadId, new byte[16], 0));
         var result = await DriveAsync(running);
         Assert.Empty(result.GetProperty("errors").EnumerateArray().Select(error => error.GetString()));
-        Assert.Contains("that quil dashboard prints", result.GetProperty("closed").GetString(), StringComparison.Ordinal);
+        Assert.Contains("that quil dashboard prints", result.GetProperty("closed").GetString(),
+            StringComparison.Ordinal);
         Assert.Equal("2", result.GetProperty("before").GetString());
         Assert.Equal("3", result.GetProperty("after").GetString());
         Assert.Equal(Key, result.GetProperty("key").GetString());
@@ -70,7 +71,8 @@ public class DashboardTests
         Assert.Contains("accrued0.0333", result.GetProperty("payment").GetString(), StringComparison.Ordinal);
         Assert.Equal(
         [
-            "member | 8 | next | 5", "silent or replaced, unreachable | 40 | – | 5", "wants to join, unreachable Admit | – | – | 0",
+            "member | 8 | next | 5", "silent or replaced, unreachable | 40 | – | 5",
+            "wants to join, unreachable Admit | – | – | 0",
         ], Texts("members"));
         Assert.Equal("shard 3: healthy, 20.0 MiB, 40 atoms, 3 holders, 1 lags", result.GetProperty("tile").GetString());
         Assert.Contains("20.0 MiB in 20\u00a0480 chunks",
