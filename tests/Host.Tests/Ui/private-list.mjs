@@ -4,7 +4,7 @@ import { withBrowser } from "./browser.mjs";
 
 const address = process.argv[4];
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const isRelay = url => url.pathname.startsWith("/lists/");
+const isRelay = url => url.pathname.startsWith("/.quil/spaces/");
 
 await withBrowser(async newPage => {
   const [ann, bob] = [await newPage(), await newPage()];
