@@ -71,6 +71,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" volume-guards volumes eng/databases/guards.py
   "$1" host-guards hosts eng/hosts/rights.py
   "$1" scale s3 eng/scale/drill.py --objects "$(size 20000 1000000)"
+  "$1" dashboard-scale dashboard env OBJECTS="$(size 10000 100000)" eng/dashboard-scale.sh
   local stacks=(--sources "${SOURCES:-artifacts/image-sources}")
   "$1" stacks compose eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)"
   "$1" stacks-unprivileged compose eng/stacks/drill.py "${stacks[@]}" --kills "$(size 1 20)" \

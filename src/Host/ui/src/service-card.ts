@@ -20,8 +20,8 @@ export interface Listing<T> {
 }
 
 export interface PagedListing<T> extends Listing<T> {
-  /** The list operation and its result field, or a function that returns a page and the next page's token. */
-  from: [string, string] | ((page: unknown) => Promise<[T[], unknown?]>);
+  /** The list operation, its result field and more input, or a function that returns a page and the next's token. */
+  from: [string, string, object?] | ((page: unknown) => Promise<[T[], unknown?]>);
   /** The pause between polls in milliseconds. */
   every?: number;
   hidesEmpty?: boolean;
@@ -49,7 +49,7 @@ function PagedCard<T>({ listing }: { listing: PagedListing<T> }): Child {
   const [items, next] = useData(JSON.stringify([page]), async (): Promise<[T[], unknown?]> => {
     if (typeof from === "function")
       return from(page);
-    const answer = await call<Record<string, unknown>>(from[0], { NextToken: page, Marker: page });
+    const answer = await call<Record<string, unknown>>(from[0], { NextToken: page, Marker: page, ...from[2] });
     return [(answer[from[1]] ?? []) as T[], answer.NextToken ?? answer.NextMarker ?? answer.Marker];
   }, { every }).value ?? [];
   return (!hidesEmpty || Boolean(items?.length)) && listCard(listing, items, el("div", { class: "buttons" },

@@ -76,7 +76,7 @@ function changing(QueueUrl: string): Action {
 }
 
 const queues: PagedListing<Queue> = {
-  title: "Queues", from: ["sqs/DescribeQueues", "Queues"], empty: "No queues yet.",
+  title: "Queues", from: ["sqs/DescribeQueues", "Queues", { MaxResults: 100 }], empty: "No queues yet.",
   columns: ["queue", "visible", "in flight", "delayed", "dead letters"],
   cells: queue => [queue.Name, group(queue.Visible), group(queue.InFlight), group(queue.Delayed), queue.DeadLetters],
   add: {
