@@ -21,12 +21,12 @@ static class AppProcessViews
             process.Idle?.TotalSeconds, process.HasDatabase, process.AllArchives().Sum(static one => one.Size));
     }
 
-    public static AppFormationView FormationOf(ProcessPlan plan, AppsClient apps)
+    public static AppFormationView FormationOf(ProcessPlan plan, Func<Bytes32?, bool> isUnreachable)
     {
         var wanted = plan.Instances.FindAll(
             one => one is { Goal: not InstanceGoal.Stop, IsOneOff: false } && one.Generation == plan.Live);
         var ready = wanted.Count(
-            one => one is { State: InstanceState.Ready, IsStranded: false } && !apps.IsUnreachable(one.Member));
+            one => one is { State: InstanceState.Ready, IsStranded: false } && !isUnreachable(one.Member));
         var state = plan switch
         {
             { Rollout: not null } => "deploying",
@@ -47,7 +47,8 @@ static class AppProcessViews
             .ThenBy(static one => (one.Instance.Number, one.Instance.Id)).ToList();
         var primary = instances.Find(one => one.Instance == app.Plan!.Primary());
         var listed = instances.Where(one => IsListed(one.Instance.Type) || IsListed(one.Instance.Name));
-        return new(FormationOf(app.Plan ?? new(), apps.Client), [.. listed.Select(one => ViewOf(one, apps.Client))])
+        return new(FormationOf(app.Plan ?? new(), apps.Client.IsUnreachable),
+            [.. listed.Select(one => ViewOf(one, apps.Client.IsUnreachable))])
         {
             Services = app.Manifest.Process?.Stack?.Services.Where(one => IsListed(one.Name))
                 .Select(one => ServiceOf(one, primary)).ToList(),
@@ -98,13 +99,13 @@ static class AppProcessViews
     static string? CommandOf(ImageConfig? image)
         => image is null ? null : string.Join(' ', image.Entrypoint.Concat(image.Cmd));
 
-    static AppInstanceView ViewOf(InstanceInfo info, AppsClient apps)
+    public static AppInstanceView ViewOf(InstanceInfo info, Func<Bytes32?, bool> isUnreachable)
     {
         var instance = info.Instance;
         var state = instance.IsStranded ? "stranded"
             : instance is { Goal: InstanceGoal.Stop, State: not InstanceState.Stopped } ? "stopping"
             : instance.Status.IsFinished ? "finished"
-            : instance.State == InstanceState.Ready && apps.IsUnreachable(instance.Member) ? "unreachable"
+            : instance.State == InstanceState.Ready && isUnreachable(instance.Member) ? "unreachable"
             : $"{instance.State}".ToLowerInvariant();
         return new(instance.Name, instance.Generation.Version, info.Node, state,
             Instant.FromUnixMilliseconds(instance.Since), instance.Status.Restarts, info.Usage?.MemoryBytes,

@@ -17,7 +17,7 @@ static class AppViews
             Domains = app.Domains,
             HasPassword = app.PasswordHash is null ? null : true,
             Formation = manifest.Process is not null && apps.Client.Directory.Find(app.Name)?.Plan is { } plan
-                ? AppProcessViews.FormationOf(plan, apps.Client) : null,
+                ? AppProcessViews.FormationOf(plan, apps.Client.IsUnreachable) : null,
         };
 
     public static AppDetailView DetailOf(
