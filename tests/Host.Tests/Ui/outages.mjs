@@ -5,6 +5,7 @@ import { nameOf, stepsOf } from "./app-pages.mjs";
 import { withBrowser } from "./browser.mjs";
 
 const [address, pictures, pid] = process.argv.slice(4);
+assert.ok(Number(pid) > 1, "the node has no process, and the id 0 would signal the whole group");
 const signal = name => process.kill(Number(pid), name);
 const ask = request => process.stdout.write(`${request}\n`);
 const claims = /Following|Leading|Finality is advancing|passes its health checks|No incident is open|\d of \d up/;
