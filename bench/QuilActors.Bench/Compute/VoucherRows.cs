@@ -72,7 +72,8 @@ sealed class VoucherRows : IDisposable
     Account Join(SimNode node, Bytes32 key)
     {
         var actors = ((HouseView)node.View!).Actors;
-        Await(() => _market.PayAsync(key, Money));
+        // Jobs are paid only from money beyond the budget for storage.
+        Await(() => _market.PayAsync(key, 2 * Money));
         Until("joined", () => Ask(actors.Storage, new JoinMarket(_market.File.ToJson(), Money)) is PurchaseView);
         Ask(actors.Storage, new SetStorageCode("2/3"));
         Ask(actors.Files, new CreateBucket("bench"));
