@@ -76,6 +76,7 @@ sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICan
     public static FrameAppended Read(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.Read(ref reader), reader.Flag());
 
+    /// <summary>Version 1 has no pulses, and records no head change.</summary>
     public static FrameAppended ReadFirst(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.None, IsHead: false);
 

@@ -6,7 +6,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Keys;
 
 /// <summary>The stream of <see cref="KeysActor"/>, for use before the actors start: they need the keys to read their
-/// own streams. Each event has the whole state.</summary>
+/// own streams. Each event has the whole state. A node without the stream is in epoch 0.</summary>
 static class KeyJournal
 {
     public const string Id = "keys";

@@ -41,7 +41,8 @@ sealed class QuorumReadCoordinator(
     readonly RoundTrips _roundTrips = new();
     readonly ReadFanOut _fanOut = new();
 
-    /// <summary>The members at the newest successful round, also across restarts; null if unknown.</summary>
+    /// <summary>The members at the newest successful round, also across restarts; null if unknown. After
+    /// several changes of the members, a first read without it needs all of them.</summary>
     IReadOnlyList<Bytes32>? _baseline;
     SyncRound? _round;
     long _rounds;

@@ -17,7 +17,7 @@ static class StorageClass
 
     public static string Of(IReadOnlyDictionary<string, string> metadata) => Named(metadata) ?? Standard;
 
-    /// <summary>Null if the upload named none.</summary>
+    /// <summary>Null if the upload named none. Such an object is STANDARD.</summary>
     public static string? Named(IReadOnlyDictionary<string, string> metadata) => metadata.GetValueOrDefault(Note);
 
     /// <summary>The spelling must be exact, since policies compare the header.</summary>

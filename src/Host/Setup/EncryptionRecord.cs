@@ -21,7 +21,7 @@ sealed class EncryptionRecord(IdentitySettings node)
     {
         if (stored is null)
             return false;
-        // Release 0.4.0 kept no record, but it never removed the journal's state either.
+        // An encrypted node may have no record yet, but its journal then has a fingerprint.
         if (!IsOn)
             return stored.Fingerprint is [] && StorageEncryption.HasEncryptedIndexes(node.Data);
         return !stored.IsOn || (!stored.IsComplete && File.ReadAllText(_paths.First(File.Exists)).Trim() != Partial);

@@ -11,7 +11,8 @@ namespace QuilActors.Host.Setup;
 /// of the data readable only with the old one.</summary>
 static class RequiredKeys
 {
-    /// <summary>A fingerprint of the cluster key, beside the genesis and in each data folder.</summary>
+    /// <summary>A fingerprint of the cluster key, beside the genesis and in each data folder. Where it is
+    /// missing, a start records the key that it finds.</summary>
     public const string FingerprintFile = "cluster-key.check";
 
     /// <summary>In a data folder: the operator accepts that the next start creates new key slots.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The positions of the leaders of a frame and of its three nearest ancestors, on an open chain.</summary>
-/// <param name="Packed">A byte for each, with the newest lowest.</param>
+/// <param name="Packed">A byte for each, with the newest lowest. A snapshot without them reads as 0.</param>
 readonly record struct RecentPositions(uint Packed)
 {
     public int Newest => (byte)Packed;

@@ -13,7 +13,8 @@ static class SqliteSchema
     /// higher version before it changes anything.</summary>
     const int Version = 2;
 
-    /// <summary>For new files. A commit writes whole pages, and most commits have a few hundred bytes.</summary>
+    /// <summary>For new files; an existing one keeps its page size. A commit writes whole pages, and most commits have
+    /// a few hundred bytes.</summary>
     const string PageSize = "PRAGMA page_size=1024";
 
     /// <summary>The size of the write-ahead log at which a commit checkpoints it.</summary>

@@ -56,7 +56,8 @@ sealed class Departures(GroupContext group, EpochRatchet ratchet)
         _hasChanged = false;
     }
 
-    /// <summary>Release 0.4.0 ignores this part, so it may be missing or behind the roster.</summary>
+    /// <summary>The part may be missing or behind the roster. The deadline of a former member that it lacks begins
+    /// now.</summary>
     public void Restore(IReadOnlyDictionary<string, byte[]> parts, Instant now)
     {
         foreach (var departure in parts.TryGetValue(Part, out var stored) ? Fields.Split(stored, Read) : [])

@@ -15,6 +15,7 @@ static class ObjectKeys
         for (var epoch = ring.All.Count - 1; epoch >= 0; epoch--)
         {
             var clusterKey = ring.All[epoch].Span;
+            // Nothing stored says whether the file's own wrapping key was used, or the cluster key itself.
             if (ObjectKey.TryUnwrap(ObjectKey.WrappingKey(clusterKey, file), file, wrapped, out var key)
                 || ObjectKey.TryUnwrap(clusterKey, file, wrapped, out key))
                 return ring.All.Skip(epoch + 1).Select(later => PartKey(later.Span, key)).Prepend(key);

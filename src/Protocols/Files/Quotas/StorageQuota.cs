@@ -15,7 +15,8 @@ sealed record StorageQuota(string Subject, string Kind, string Name, long Bytes)
 {
     public const string Type = Vocabulary.OsxPrefix + "Quota";
 
-    /// <summary>The system metadata name of the id of the user or role that uploaded an object.</summary>
+    /// <summary>The system metadata name of the id of the user or role that uploaded an object. An object
+    /// without it counts for no user's quota.</summary>
     public const string OwnerNote = ObjectRules.NotePrefix + "owner";
 
     const int TextBytesMax = 256;

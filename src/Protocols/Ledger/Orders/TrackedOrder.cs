@@ -218,7 +218,8 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
         }
     }
 
-    /// <summary>The first format has the ids of coins that are all spent once the order is complete.</summary>
+    /// <summary>The first format has the ids of coins that are all spent once the order is complete. It has no
+    /// goal, so an open order is followed but gets no further request.</summary>
     public static TrackedOrder ReadFirst(ref CanonicalReader reader)
     {
         var order = new TrackedOrder(reader.I64(), reader.Text(int.MaxValue), null);

@@ -4,8 +4,8 @@ namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>A user, group, role or managed policy. Properties that earlier releases lack are null until they are
 /// used.</summary>
-/// <param name="Serial">Distinguishes it from earlier and later ones of the same name. It is 0 for a user that an
-/// earlier release created, as it is in the rows stored for that user then.</param>
+/// <param name="Serial">Distinguishes it from earlier and later ones of the same name. It is 0 for a user that
+/// was stored without one, and so matches the rows that name that user without a serial.</param>
 abstract record IamRow(string Name, string Id, long Created, long Serial)
 {
     /// <summary>Null for the path <c>/</c>.</summary>

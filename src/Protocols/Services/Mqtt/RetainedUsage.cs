@@ -29,6 +29,7 @@ static class RetainedUsage
         tx.Put(Charges + topic, $"{bytes} {tx.User}");
     }
 
+    /// <summary>A retained message without a row of charges counts against no app.</summary>
     public static void Release(TableTransaction tx, string topic)
     {
         if (tx.Get<string>(Charges + topic)?.Split(' ', 2) is not [var bytes, var user])

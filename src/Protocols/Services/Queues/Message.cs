@@ -15,7 +15,7 @@ sealed record Message(
     /// <summary>It was part of a batch that failed, so an app gets it in a call of its own.</summary>
     public bool IsIsolated { get; init; }
 
-    /// <summary>The sender whose quota it counts against; see <see cref="SenderUsage"/>.</summary>
+    /// <summary>The sender whose quota it counts against; null for none. See <see cref="SenderUsage"/>.</summary>
     public string? ChargedTo { get; init; }
 
     internal int Attempts => Receives - Returns;

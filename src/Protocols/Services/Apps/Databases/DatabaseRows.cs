@@ -41,7 +41,8 @@ enum ExpiryCause { None, Limit, Disk }
 /// <param name="ReplayCost">The work to replay the whole log, in bytes.</param>
 sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token = 0, long ReplayCost = 0)
 {
-    /// <summary>The stored size of all batches that were ever appended.</summary>
+    /// <summary>The stored size of all batches that were ever appended, except any from before the row had this
+    /// count.</summary>
     public long LogBytes { get; init; }
 
     /// <summary>The sequence of the last batch with bulk objects, which its primary reads back.</summary>
@@ -53,7 +54,8 @@ sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token
     /// <summary>The sequence before which a prune has last deleted the history.</summary>
     public long PrunedTo { get; init; }
 
-    /// <summary>The cause of the last early expiry since the last prune.</summary>
+    /// <summary>The cause of the last early expiry since the last prune. A row without one causes no warning.
+    /// </summary>
     public ExpiryCause ExpiredBy { get; init; }
 
     /// <summary>Whether a host may have written any of it. Members then parse its content only in a sandbox.</summary>
@@ -75,10 +77,11 @@ sealed record SnapshotRow(DatabasePosition Position, ChunkObjects Objects, long 
     /// <summary>Set for a link, which has no objects: its content is that of this earlier sequence.</summary>
     public long? Source { get; init; }
 
-    /// <summary>When a snapshot of an earlier position was committed; 0 if that is not recorded.</summary>
+    /// <summary>When a snapshot of an earlier position was committed; 0 if that is not recorded, and it then
+    /// counts as being as old as its last write.</summary>
     public long StoredAt { get; init; }
 
-    /// <summary>Set if its objects are a manifest.</summary>
+    /// <summary>Set if its objects are a manifest. Otherwise they have all its content.</summary>
     public SharedContent? Shared { get; init; }
 
     /// <summary>The first position that can be restored from it.</summary>

@@ -87,7 +87,8 @@ sealed record AppProcess
     public IReadOnlyList<PublishedPort>? Tcp { get; init; }
 
     /// <summary>Whether networks separate its services, all of the system call filter applies, and files in memory
-    /// count. False if app.conf declines that, and null for an app of 0.5.0. Later deploys keep it.</summary>
+    /// count. False if app.conf declines that, and null, which is not strict, if no deploy has chosen. Later
+    /// deploys keep it.</summary>
     public bool? IsStrict { get; init; }
 
     /// <summary>For its own <see cref="Image"/>.</summary>

@@ -16,7 +16,8 @@ sealed record AppStack(IReadOnlyList<StackService> Services)
     /// <summary>Where the app's URL leads; null if nowhere, or to the app's own web process.</summary>
     public ServicePort? Web { get; init; }
 
-    /// <summary>Null unless it is from a Compose file, and a release after 0.5.0 has deployed it.</summary>
+    /// <summary>Null unless it is from a Compose file and a deploy has recorded its flags, as the next one will.
+    /// </summary>
     public ComposeChoices? Choices { get; init; }
 
     /// <summary>The patterns of the project's files that are not uploaded, one in each line. A writable bind loses the
