@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the nginx configuration of docs/operations/deployment.md in front of three temporary nodes. aws-cli, rclone and restic upload a
+# Runs the nginx configuration of docs/operations/servers.md in front of three temporary nodes. aws-cli, rclone and restic upload a
 # large file at once, and a node is killed meanwhile. They download it while that node is down, and again once it is
 # back and another one is killed.
 #   eng/load-balancer.sh
@@ -26,13 +26,13 @@ start_nginx() {
     echo "log_format short '\$upstream_addr \$status \$request'; access_log $work/requests short;"
     for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $work/$kind;"; done
     fence='```'
-    sed -n "/^${fence}nginx/,/^$fence\$/{/^$fence/!p;}" docs/operations/deployment.md |
+    sed -n "/^${fence}nginx/,/^$fence\$/{/^$fence/!p;}" docs/operations/servers.md |
       sed "s/listen 80;/listen $balancer;/
       s/10.0.0.1:8600/127.0.0.1:$(port_of 1)/; s/10.0.0.2:8610/127.0.0.1:$(port_of 2)/
       s/10.0.0.3:8620/127.0.0.1:$(port_of 3)/"
     echo "}"
   } >"$work/nginx.conf"
-  [ "$(grep -c 'server 127.0.0.1:' "$work/nginx.conf")" = 3 ] || fail "docs/operations/deployment.md names other servers"
+  [ "$(grep -c 'server 127.0.0.1:' "$work/nginx.conf")" = 3 ] || fail "docs/operations/servers.md names other servers"
   nginx -p "$work" -e "$work/nginx.log" -c "$work/nginx.conf" &
 }
 

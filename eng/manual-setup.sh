@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Follows docs/operations/manual-setup.md, with its settings and its commands for the laptop. Each server is a network
+# Follows "Manual setup" of docs/operations/servers.md, with its settings and its commands. Each server is a network
 # namespace. They share a bridge with the laptop and with Pebble, the CA, and have no route to anything else.
 #   eng/manual-setup.sh     (as root)
 #   QUIL=./quil  and the variables of eng/drill.sh
 set -euo pipefail
 cd "$(dirname "$0")/.."
-program=$(realpath "${QUIL:-./quil}") guide=$PWD/docs/operations/manual-setup.md pids=()
+program=$(realpath "${QUIL:-./quil}") guide=$PWD/docs/operations/servers.md pids=()
 if [ "${1:-}" != --isolated ]; then
   "$program" version >/dev/null # A build may need the network.
   exec unshare --net --mount eng/manual-setup.sh --isolated
