@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Carries out the table "Files of a member" of docs/operations/mishaps.md on real processes, in an encrypted home with
+"""Carries out the table "Files of a member" of the tests' promises.md on real processes, in an encrypted home with
 locked keys. "one" strikes one of three members, and "all" the only member, which has the last copy of everything.
 
     mishaps.py [one | all] [WORD ...]      # a word selects the mishaps that contain it
@@ -23,7 +23,7 @@ from pathlib import Path
 from network import ADMIN, BASE_PORT, GATEWAY, NODES, PATIENCE, QUIL, port_of, request, require, say, sql, wait_for
 
 HERE = Path(__file__).resolve().parent
-PAGE = HERE.parents[1] / "docs/operations/mishaps.md"
+PAGE = HERE.parents[1] / "tests/Simulation.Tests/Mishaps/promises.md"
 DAY = 86_400
 OBJECT_BYTES = {"small": 100, "large": 1_200_000}
 

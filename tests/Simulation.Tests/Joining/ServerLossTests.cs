@@ -10,7 +10,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests.Joining;
 
-/// <summary>Includes the lines of "Servers that join" in docs/operations/mishaps.md.</summary>
+/// <summary>Includes the lines of "Servers that join" in Mishaps/promises.md.</summary>
 [Trait("speed", "slow")]
 public sealed class ServerLossTests
 {

@@ -15,13 +15,13 @@ sealed record Promise(
     public bool MayStop(Part part) => Stops is ["all"] || Stops.Contains(part.Name);
 }
 
-/// <summary>Reads docs/operations/mishaps.md, whose tables are the expectations of the tests.</summary>
+/// <summary>Reads promises.md, whose tables are the expectations of the tests.</summary>
 static partial class MishapPage
 {
     /// <summary>The role whose table eng/databases/mishaps.py runs on real processes.</summary>
     public const string DrilledRole = "Files of a member";
 
-    const string Page = "docs/operations/mishaps.md";
+    const string Page = "tests/Simulation.Tests/Mishaps/promises.md";
 
     public static IEnumerable<(string Name, string Role, string[] Formats)> Parts
         => Rows(Page, "Parts").Select(static row => (row[0], row[1], Quoted(row[2])));

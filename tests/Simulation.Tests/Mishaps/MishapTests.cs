@@ -3,7 +3,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests.Mishaps;
 
-/// <summary>Runs the tables of docs/operations/mishaps.md.</summary>
+/// <summary>Runs the tables of promises.md.</summary>
 public sealed class MishapTests
 {
     const string Validators = "Validators";
