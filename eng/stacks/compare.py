@@ -23,7 +23,7 @@ from platforms import REGISTRY_PORT
 from probe_image import APP, PROJECT, publish
 from probes import FUNCTIONS, PROBES
 
-MANUAL = PROJECT.parents[2] / "docs/guides/apps/docker.md"
+MANUAL = PROJECT.parents[2] / "docs/guides/apps/stacks.md"
 Results = Iterator[tuple[str, str]]
 
 
@@ -238,7 +238,8 @@ def observe(platform: Platform) -> dict[str, str]:
 
 
 def faults(docker: Mapping[str, str], node: Mapping[str, str]) -> Iterator[str]:
-    rows = [[cell.strip() for cell in line.split("|")] for line in MANUAL.read_text().splitlines() if line[:2] == "| "]
+    section = MANUAL.read_text().split("\n## Differences from Docker\n")[1].split("\n## ")[0]
+    rows = [[cell.strip() for cell in line.split("|")] for line in section.splitlines() if line[:2] == "| "]
     listed = {row[1].lower(): (row[2], row[3]) for row in rows[1:]}
     for name, reference in docker.items():
         seen, row = (reference, node[name]), listed.pop(name.lower(), None)
