@@ -85,17 +85,3 @@ export function copyPages(first, folder) {
     }));
   }
 }
-
-/**
- * Writes a redirect for each row of the table of former page names.
- * @param {string} table
- * @param {string} folder
- */
-export function writeRedirects(table, folder) {
-  for (const [, name, target] of read(table).matchAll(/^\| `(.+?)\.md` \| \[.+?\]\((.+?)\)/gm)) {
-    const root = '.' + '/..'.repeat(name.split('/').length - 1);
-    const address = root + route(resolve(table, target)).replace('.md', '.html');
-    write(join(folder, 'public', `${name}.html`),
-      `<!doctype html><meta http-equiv="refresh" content="0; url=${address}"><a href="${address}">Moved</a>\n`);
-  }
-}

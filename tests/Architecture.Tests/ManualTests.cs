@@ -126,7 +126,7 @@ public sealed partial class ManualTests
 
     [ClientFact("type npm")]
     [Trait("speed", "slow")]
-    public async Task The_site_builds_with_a_search_index_redirects_and_the_anchors_of_the_pages()
+    public async Task The_site_builds_with_a_search_index_and_the_anchors_of_the_pages()
     {
         var site = Path.Combine(Repository.Root, "docs", "site");
         string[] npm = ["--prefix", site, "--no-update-notifier"];
@@ -136,9 +136,6 @@ public sealed partial class ManualTests
         var html = Path.Combine(site, "artifacts", "html");
         var index = Assert.Single(Directory.GetFiles(html, "@localSearchIndex*", SearchOption.AllDirectories));
         Assert.Contains("/operations/recovery.html#replace-a-disk", Read(index), StringComparison.Ordinal);
-        Assert.Contains("url=./operations/recovery.html", Read("RECOVERY.html"), StringComparison.Ordinal);
-        Assert.Contains("url=./../source/CHANGELOG.html#040", Read("operations/upgrading-to-0.4.0.html"),
-            StringComparison.Ordinal);
         None(from page in Markdown.Pages
              where page.Path.StartsWith("docs/", StringComparison.Ordinal)
              let name = page.Path["docs/".Length..].Replace("README", "index", StringComparison.Ordinal)

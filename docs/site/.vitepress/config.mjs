@@ -1,11 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
-import { contents, copyPages, writeRedirects } from '../pages.mjs';
+import { contents, copyPages } from '../pages.mjs';
 
 const home = 'docs/README.md';
 const pages = fileURLToPath(new URL('../artifacts/pages', import.meta.url));
 copyPages(home, pages);
-writeRedirects('docs/reference/moved-pages.md', pages);
 
 export default defineConfig({
   title: 'QuilActors',
