@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shows that the volume campaign fails without each guard of docs/internals/extents.md. It builds a copy of the last
+"""Shows that the volume campaign fails without each guard of docs/internals/databases.md#extents. It builds a copy of the last
 commit once, in which the variable QUIL_WITHOUT switches off one guard."""
 import argparse
 import os

@@ -14,7 +14,7 @@ enum RecoveryFault
 sealed class RecoveryException(RecoveryFault fault, string message, string hint) : Exception(message)
 {
     public const string UnreadHint = "the backup may be intact, so correct the cause or wait, and run the command "
-        + "again; docs/operations/backups.md says what to do if a file can never be read";
+        + "again; docs/operations/recovery.md#scheduled-backups says what to do if a file can never be read";
 
     public RecoveryFault Fault => fault;
 
