@@ -82,6 +82,29 @@ public sealed partial class ManualTests
                select Path.GetFullPath(Link.Match(line).Groups[1].Value, Path.GetDirectoryName(index)!);
     }
 
+    [Theory]
+    [InlineData("^docs/(start|concepts)/", 17_500)]
+    [InlineData("^docs/guides/", 41_000)]
+    [InlineData("^docs/operations/", 38_000)]
+    [InlineData("^docs/internals/", 30_000)]
+    [InlineData("^docs/reference/formats", 1_500)]
+    [InlineData("^CHANGELOG", 1_500)]
+    public void Each_part_of_the_manual_stays_within_its_words(string paths, int wordsMax)
+        => Assert.InRange(
+            Markdown.Pages.Where(page => Regex.IsMatch(page.Path, paths)).Sum(page => Word.Count(page.Text)),
+            1, wordsMax);
+
+    [Fact]
+    public void The_decisions_name_every_package()
+    {
+        var decisions = Markdown.Pages.Single(page => page.Path == "docs/internals/decisions.md").Text;
+        var packages = Package.Matches(File.ReadAllText(Path.Combine(Repository.Root, "Directory.Packages.props")));
+        Assert.NotEmpty(packages);
+        None(from Match package in packages
+             where !decisions.Contains(package.Value, StringComparison.OrdinalIgnoreCase)
+             select $"docs/internals/decisions.md gives no reason for {package.Value}");
+    }
+
     [Fact]
     public void Only_the_upgrade_pages_name_commits_and_levels_to_users()
         => None(from page in Markdown.Pages
@@ -146,6 +169,12 @@ public sealed partial class ManualTests
 
         string Read(string path) => File.ReadAllText(Path.Combine(html, path));
     }
+
+    [GeneratedRegex(@"\S+")]
+    static partial Regex Word { get; }
+
+    [GeneratedRegex("(?<=<PackageVersion Include=\")[^\"]+")]
+    static partial Regex Package { get; }
 
     [GeneratedRegex("^README|^docs/(start|guides|concepts|operations)/(?!upgrad)")]
     static partial Regex UsersPage { get; }
