@@ -147,6 +147,9 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
     /// <param name="index">This order's index among them.</param>
     public void OnSigned(IReadOnlyList<OrderStep> steps, int sharers, int index)
     {
+        Invariant.Require(
+            !_steps.Exists(static one => one.Step.IsLast && (one.Step.IsInFlight || one.Step.IsApplied)),
+            "no earlier request that pays this order is in flight or applied");
         (_retries, _rounds, _refusal) = (_retries + (Setback is null ? 0 : 1), _rounds + 1, "");
         _steps.AddRange(steps.Select(step => (step, sharers, index)));
         Reason = Reverts > 0 ? $"{Reverted}; it has been submitted again" : "";
