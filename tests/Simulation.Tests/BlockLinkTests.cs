@@ -22,7 +22,9 @@ public sealed class BlockLinkTests : IDisposable
     readonly bool[] _seesMember = [true, true], _trusts = [true, true];
     World _world = World.Create(1);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(fast: 2, all: 10, soak: 500))];
+    /// <summary>Seed 237 breaks links unusually early.</summary>
+    public static TheoryData<int> Seeds
+        => [.. Enumerable.Range(1, Tier.Count(fast: 2, all: 10, soak: 500)).Union([237])];
 
     public void Dispose() => _world.Dispose();
 
@@ -141,6 +143,10 @@ public sealed class BlockLinkTests : IDisposable
         _world.Dispose();
         _world = World.Create((ulong)seed);
         Start();
+        // Faults could otherwise end each link of one side before it has carried a request.
+        Assert.True(Store(0, bytes: 100) && Store(1, bytes: 100));
+        _world.Run(Second / 10);
+        Assert.All(_counts, static counts => Assert.Equal(0, counts.RequestsOnLinks));
         var random = _world.Stream("records");
         _world.Net.OnBlockRecord = (_, record) => random.Below(60) switch
         {
@@ -158,8 +164,7 @@ public sealed class BlockLinkTests : IDisposable
         }
 
         Assert.Contains(_counts, static counts => counts.Ends.ContainsKey(BlockLinkReader.Forged));
-        // With frequent faults, one side may send all its requests on streams.
-        Assert.Contains(_counts, static counts => counts.RequestsOnLinks > 0);
+        Assert.All(_counts, static counts => Assert.NotEqual(0, counts.RequestsOnLinks));
     }
 
     [Fact]
