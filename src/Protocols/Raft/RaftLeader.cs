@@ -12,7 +12,7 @@ sealed class RaftLeader
     readonly RaftReplica _replica;
     readonly TableLog _log;
     readonly SortedDictionary<Bytes32, FollowerProgress> _followers = [];
-    readonly SortedDictionary<string, Row> _changes = new(StringComparer.Ordinal);
+    readonly Dictionary<string, Row> _changes = new(StringComparer.Ordinal);
     readonly Queue<CommitGroup> _groups = [];
     List<Action<bool>> _waiting = [];
     IReadOnlyList<Bytes32> _voters = [];
@@ -180,7 +180,9 @@ sealed class RaftLeader
     {
         if (_changes.Count > 0)
         {
-            var entry = new RaftEntry(_log.Position, Term, [.. _changes.Values]);
+            Row[] changes = [.. _changes.Values];
+            Array.Sort(changes, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
+            var entry = new RaftEntry(_log.Position, Term, changes);
             _log.Append(entry, Rows, TailToKeep());
             _log.WhenStored(() => _stored = entry.Position);
         }

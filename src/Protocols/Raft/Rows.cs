@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
@@ -12,6 +13,8 @@ public sealed record Row(string Key, byte[]? Value)
 
     /// <summary>The approximate size in memory; never less than the encoded size.</summary>
     public int Bytes => OverheadBytes + (2 * Key.Length) + (Value?.Length ?? 0);
+
+    internal int EncodedBytes => 5 + Encoding.UTF8.GetByteCount(Key) + (Value is null ? 0 : 4 + Value.Length);
 
     internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<Row> rows)
     {

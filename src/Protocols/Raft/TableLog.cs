@@ -1,3 +1,4 @@
+using System.Buffers;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Raft;
@@ -177,15 +178,17 @@ public sealed class TableLog
     void Store(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result = null)
     {
         Apply(kind, position, rows, result);
-        _unwritten.Add(new TableEvent(_key.Wrap(Fields.Join(writer =>
-        {
-            writer.U8(Version);
-            writer.U8((byte)kind);
-            writer.I64(Term);
-            writer.B32(VotedFor);
-            position.Write(writer);
-            Row.WriteAll(writer, rows);
-        }), AssociatedData(++_events), _entropy)));
+        // An entry is large, so its buffer neither grows nor is copied.
+        var plain = new ArrayBufferWriter<byte>(EventOverheadBytes + rows.Sum(static row => row.EncodedBytes));
+        var writer = new CanonicalWriter(plain);
+        writer.U8(Version);
+        writer.U8((byte)kind);
+        writer.I64(Term);
+        writer.B32(VotedFor);
+        position.Write(writer);
+        Row.WriteAll(writer, rows);
+        _unwritten.Add(new TableEvent(_key.Wrap(plain.WrittenSpan, AssociatedData(++_events), _entropy)));
+        plain.Clear();
     }
 
     void Apply(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result)

@@ -51,13 +51,18 @@ public readonly ref struct CanonicalWriter(IBufferWriter<byte> output)
     }
 
     /// <summary>A fixed-length array, written raw (a signature, a salt).</summary>
-    public void Raw(ReadOnlySpan<byte> value) => _output.Write(value);
+    public void Raw(ReadOnlySpan<byte> value)
+    {
+        // Asking for the whole length lets the buffer grow once, instead of doubling repeatedly.
+        value.CopyTo(_output.GetSpan(value.Length));
+        _output.Advance(value.Length);
+    }
 
     /// <summary>u32 length, then the bytes.</summary>
     public void Bytes(ReadOnlySpan<byte> value)
     {
         U32((uint)value.Length);
-        _output.Write(value);
+        Raw(value);
     }
 
     /// <summary>u32 length, then UTF-8.</summary>

@@ -1,17 +1,17 @@
-using System.Buffers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>Canonical encoding of values that may be secret. The buffer is wiped and never pooled.</summary>
+/// <summary>Canonical encoding of values that may be secret. The buffer is wiped before it is reused.</summary>
 public static class Fields
 {
     public static byte[] Join(Action<CanonicalWriter> write)
     {
-        var buffer = new ArrayBufferWriter<byte>(512);
+        var buffer = Scratch.Rent();
         write(new CanonicalWriter(buffer));
         var bytes = buffer.WrittenSpan.ToArray();
         buffer.Clear();
+        Scratch.Return(buffer);
         return bytes;
     }
 
