@@ -12,7 +12,6 @@ public sealed partial class DependencyTests
     {
         ["Hocon"] = [],
         ["Crypto"] = [],
-        ["Engine"] = [],
         ["Protocols"] = ["Crypto"],
         ["Query"] = ["Protocols"],
         ["Sandbox"] = ["Protocols", "Crypto"],

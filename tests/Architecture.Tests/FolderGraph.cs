@@ -49,7 +49,7 @@ static partial class FolderGraph
     }
 
     /// <summary>The full names of a file's top-level types, without type parameters.</summary>
-    public static IEnumerable<string> TypesIn(SourceFile file)
+    static IEnumerable<string> TypesIn(SourceFile file)
     {
         var space = Repository.NamespaceLine.Match(file.Text).Groups[1].Value;
         return Declaration.Matches(file.Text).Select(match => $"{space}.{match.Groups["name"].Value}");

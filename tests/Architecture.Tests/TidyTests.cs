@@ -44,17 +44,18 @@ public sealed partial class TidyTests(ITestOutputHelper output)
                 where PartialType.IsMatch(file.Text) && !GeneratorUse.IsMatch(file.Text)
                 select $"{file.Path} declares a partial type without a source generator");
 
-    /// <summary>A file is in the namespace of its folder or of a folder above it. A file with a released public type
-    /// keeps the namespace in which that was released.</summary>
+    /// <summary>A file is in the namespace of its folder or of a folder above it. <c>OtherNamespaces.txt</c> lists
+    /// the exceptions, and may only shrink.</summary>
     [Fact]
     public void Namespaces_follow_folders()
     {
-        var released = PublicApiTests.Released.Select(entry => entry.Type.Split('`')[0]).ToHashSet();
+        var exceptions = File.ReadAllLines(
+            Path.Combine(Repository.Root, "tests/Architecture.Tests/OtherNamespaces.txt"));
         None(from file in Repository.CSharp
              let match = Repository.NamespaceLine.Match(file.Text)
              where match.Success && ExpectedNamespace(file.Path) is { } expected
                  && !$"{expected}.".StartsWith($"{match.Groups[1].Value}.", StringComparison.Ordinal)
-                 && !FolderGraph.TypesIn(file).Any(released.Contains)
+                 && !exceptions.Contains(file.Path)
              select $"{file.Path} is in namespace {match.Groups[1].Value}, not {ExpectedNamespace(file.Path)}");
     }
 
@@ -103,7 +104,6 @@ public sealed partial class TidyTests(ITestOutputHelper output)
             ["src", "Query", ..] => "QuilActors.Storage." + string.Join('.', folders[2..]),
             ["src", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["tests", "Shared"] => "QuilActors.Tests.Shared",
-            ["tests", "Samples", "Programs", var program] => $"QuilActors.Samples.{program}",
             ["tests", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["bench", ..] => string.Join('.', folders[1..]),
             _ => null,

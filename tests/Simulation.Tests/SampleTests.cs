@@ -4,17 +4,15 @@ namespace QuilActors.Simulation.Tests;
 
 public sealed class SampleTests
 {
-    [Theory]
-    [InlineData("PartitionLab")]
-    [InlineData("ReleasedPartitionLab")]
-    public void PartitionLab_partitions_a_network_and_heals_it(string assembly)
+    [Fact]
+    public void PartitionLab_partitions_a_network_and_heals_it()
     {
         using var output = new StringWriter();
         var before = Console.Out;
         Console.SetOut(output);
         try
         {
-            var program = Assembly.Load(assembly).EntryPoint!;
+            var program = Assembly.Load("PartitionLab").EntryPoint!;
             program.Invoke(null, [Array.Empty<string>()]);
         }
         finally

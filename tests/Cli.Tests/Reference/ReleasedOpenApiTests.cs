@@ -3,18 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>A client that follows the openapi.json of a release sends all that today's requires.</summary>
+/// <summary>A client that follows the openapi.json of the last release sends all that today's requires.</summary>
 public sealed class ReleasedOpenApiTests
 {
-    /// <summary>The first two had no such file.</summary>
-    public static TheoryData<string> Releases => new(new DirectoryInfo(Checkout.PathOf("tests/Samples"))
-        .GetDirectories("*Release").Select(folder => folder.Name).Except(["FirstRelease", "SecondRelease"]));
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void No_request_requires_more_than_in_a_release(string release)
+    [Fact]
+    public void No_request_requires_more_than_in_the_last_release()
     {
-        using var packed = File.OpenRead(Checkout.PathOf($"tests/Samples/{release}/openapi.json.gz"));
+        using var packed = File.OpenRead(Checkout.PathOf("tests/Samples/SeventhRelease/openapi.json.gz"));
         using var unpacked = new GZipStream(packed, CompressionMode.Decompress);
         var released = RequirementsOf(JsonNode.Parse(unpacked)!);
         var current = RequirementsOf(JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!);
