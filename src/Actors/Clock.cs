@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors;
 
 /// <summary>Converts between the actor system's clock and the time that protocol cores see.</summary>
-public static class Clock
+static class Clock
 {
     /// <summary>The best estimate of the date and time: the wall clock, corrected by what the members last agreed on.
     /// It steps after a start with a wrong clock, and when a majority of the clocks is set.</summary>

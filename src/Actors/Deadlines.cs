@@ -2,7 +2,7 @@ namespace QuilActors.Actors;
 
 /// <summary>Request timeouts, from the innermost layer outwards. Each is longer than the previous one, so the layer
 /// that knows the cause times out first and the client last.</summary>
-public static class Deadlines
+static class Deadlines
 {
     /// <summary>Waiting for one replica's reply, or for replies from a majority.</summary>
     public static readonly TimeSpan Replica = TimeSpan.FromSeconds(5);

@@ -2,7 +2,7 @@ namespace QuilActors.Actors;
 
 /// <summary>Fault injection points, where a simulation can force an outcome that is rare in production. Each name is
 /// used in one place.</summary>
-public static class FaultPointNames
+static class FaultPointNames
 {
     /// <summary>A request of a peer is answered with a refusal, as when it is overloaded.</summary>
     public const string RequestRefused = "net.request-refused";

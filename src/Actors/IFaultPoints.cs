@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Systems;
 
 /// <summary>Fault injection: lets a simulation force rare outcomes. In production no fault is ever injected.</summary>
-public interface IFaultPoints
+interface IFaultPoints
 {
     /// <summary>Whether the fault of that name happens now, with that probability while it is switched on.</summary>
     /// <param name="point">A constant, unique in the product.</param>

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors;
 
 /// <summary>A node's identity: one Ed25519 key, from which its peer id and chain address derive.</summary>
-public sealed class NodeIdentity
+sealed class NodeIdentity
 {
     static readonly TaggedHash AddressTag = new("qa/addr");
 

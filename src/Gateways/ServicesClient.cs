@@ -15,7 +15,7 @@ namespace QuilActors.Gateways.Services;
 
 /// <summary>The gateways' client for the services. Thread-safe.</summary>
 /// <param name="ask">Sends a call to the service table.</param>
-public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Account account, TimeProvider time)
+sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Account account, TimeProvider time)
 {
     /// <summary>How long an access key is cached, from the start of its lookup. A revoked key fails everywhere after
     /// this time, even on a partitioned node.</summary>

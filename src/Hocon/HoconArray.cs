@@ -3,7 +3,7 @@ using System.Collections;
 namespace QuilActors.Hocon;
 
 /// <summary>A list of values.</summary>
-public sealed class HoconArray : HoconValue, IReadOnlyList<HoconValue>
+sealed class HoconArray : HoconValue, IReadOnlyList<HoconValue>
 {
     readonly List<HoconValue> _items;
 

@@ -4,7 +4,7 @@ namespace QuilActors.Hocon;
 
 /// <summary>Reads HOCON, Akka's JSON superset for settings. Any input yields a value or a
 /// <see cref="HoconException"/>.</summary>
-public static class HoconDocument
+static class HoconDocument
 {
     /// <summary>Parses and resolves a text.</summary>
     /// <param name="text">HOCON or JSON.</param>

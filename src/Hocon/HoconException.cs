@@ -2,7 +2,7 @@ namespace QuilActors.Hocon;
 
 /// <summary>A HOCON error; the parser throws no other exception. Its one-line message, <c>source:line:column: what</c>,
 /// says what is wrong and what was expected.</summary>
-public sealed class HoconException : Exception
+sealed class HoconException : Exception
 {
     internal HoconException(Origin origin, string what, Exception? cause = null)
         : base($"{origin}: {what}", cause)

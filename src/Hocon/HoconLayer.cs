@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>One layer of settings for <see cref="HoconDocument.LoadLayers"/>.</summary>
-public sealed class HoconLayer
+sealed class HoconLayer
 {
     HoconLayer(LayerKind kind, string text, string source, HoconValue? value = null)
     {

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>The limits of one load. Exceeding one throws a <see cref="HoconException"/>.</summary>
-public static class HoconLimits
+static class HoconLimits
 {
     /// <summary>UTF-8 bytes of one file or text.</summary>
     public const int FileBytesMax = 1 << 20;

@@ -4,7 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace QuilActors.Hocon;
 
 /// <summary>Keys and values in the order in which the keys were first seen.</summary>
-public sealed class HoconObject : HoconValue
+sealed class HoconObject : HoconValue
 {
     readonly List<string> _keys = [];
     readonly Dictionary<string, (HoconValue Value, Origin Key)> _entries = new(StringComparer.Ordinal);

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>Controls what a document may access while it is loaded.</summary>
-public sealed record HoconOptions
+sealed record HoconOptions
 {
     internal static HoconOptions Default { get; } = new();
 

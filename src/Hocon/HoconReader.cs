@@ -6,7 +6,7 @@ namespace QuilActors.Hocon;
 /// <see cref="SettingsProblems"/>, returns a placeholder and continues. A missing required key is an error, because
 /// defaults belong in the lowest layer. The <c>..OrNull</c> methods return null for a missing or <c>null</c>
 /// value.</summary>
-public sealed class HoconReader
+sealed class HoconReader
 {
     readonly HoconObject? _fields;
     readonly SettingsProblems _problems;

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>A text, number, boolean or null.</summary>
-public sealed class HoconScalar : HoconValue
+sealed class HoconScalar : HoconValue
 {
     internal HoconScalar(ScalarKind kind, string text, Origin origin)
         : base(origin)

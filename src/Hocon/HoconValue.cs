@@ -2,7 +2,7 @@ namespace QuilActors.Hocon;
 
 /// <summary>A resolved, immutable value: <see cref="HoconObject"/>, <see cref="HoconArray"/> or
 /// <see cref="HoconScalar"/>.</summary>
-public abstract class HoconValue
+abstract class HoconValue
 {
     private protected HoconValue(Origin origin) => Origin = origin;
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>Expands the user's home folder in paths that did not pass through a shell.</summary>
-public static class HomePath
+static class HomePath
 {
     static readonly string[] _names = ["~", "$HOME", "${HOME}"];
 

@@ -4,7 +4,7 @@ namespace QuilActors.Hocon;
 /// <param name="Source">A file path as it was given, a label of a text, <c>env NAME</c> or <c>--set[n]</c>.</param>
 /// <param name="Line">1-based.</param>
 /// <param name="Column">1-based, in UTF-16 units.</param>
-public readonly record struct Origin(string Source, int Line, int Column)
+readonly record struct Origin(string Source, int Line, int Column)
 {
     internal const string EnvironmentPrefix = "env ";
     internal const string SetPrefix = "--set[";

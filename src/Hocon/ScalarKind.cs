@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>The type of a <see cref="HoconScalar"/>.</summary>
-public enum ScalarKind
+enum ScalarKind
 {
     /// <summary>Quoted, unquoted or joined text.</summary>
     Text,

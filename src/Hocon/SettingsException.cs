@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>Everything that is wrong with the settings, in file and line order; one line each in the message.</summary>
-public sealed class SettingsException : Exception
+sealed class SettingsException : Exception
 {
     internal SettingsException(IReadOnlyList<SettingsProblem> problems)
         : base(Format(problems)) => Problems = problems;

@@ -5,7 +5,7 @@ namespace QuilActors.Hocon;
 /// <param name="Path">The full path, e.g. <c>quil.vdf.threads</c>.</param>
 /// <param name="Value">The value as written; null when it does not matter.</param>
 /// <param name="Message">What is wrong, e.g. <c>must be 1..64</c>.</param>
-public sealed record SettingsProblem(Origin Origin, string Path, string? Value, string Message)
+sealed record SettingsProblem(Origin Origin, string Path, string? Value, string Message)
 {
     internal string Subject => Value is null ? Path : $"{Path} = {Value}";
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>Collects settings errors, so that one run reports all of them.</summary>
-public sealed class SettingsProblems
+sealed class SettingsProblems
 {
     const int PlacesShownMax = 3;
 

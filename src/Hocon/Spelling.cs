@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
 /// <summary>Suggests corrections for misspelt keys.</summary>
-public static class Spelling
+static class Spelling
 {
     const int WordCharsMax = 64;
 

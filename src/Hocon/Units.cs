@@ -2,7 +2,7 @@ namespace QuilActors.Hocon;
 
 /// <summary>Parses durations to nanoseconds and sizes to bytes, with exact decimal arithmetic rounded to the nearest
 /// integer. Whitespace is optional and units are case-insensitive.</summary>
-public static class Units
+static class Units
 {
     internal const string DurationNames = "ns, us, ms, s, m, h, d or their long names";
     const string SizeNames =

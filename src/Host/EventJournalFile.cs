@@ -7,7 +7,7 @@ using QuilActors.Storage.Journal;
 namespace QuilActors.Host;
 
 /// <summary>A SQLite file with the old table <c>event_journal</c>, as records for an import.</summary>
-public static class EventJournalFile
+static class EventJournalFile
 {
     /// <summary>Whether it is a SQLite file at all.</summary>
     public static bool IsOne(string file)

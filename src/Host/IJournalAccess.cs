@@ -5,7 +5,7 @@ using QuilActors.Protocols.Ledger;
 namespace QuilActors.Host;
 
 /// <summary>Operator access to a journal, through a running node's API or a stopped node's storage.</summary>
-public interface IJournalAccess : IAsyncDisposable
+interface IJournalAccess : IAsyncDisposable
 {
     /// <summary>Returns a page of the streams whose ids sort after <paramref name="after"/>.</summary>
     Task<JournalView> ListAsync(string after, CancellationToken cancel);

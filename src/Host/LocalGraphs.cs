@@ -9,7 +9,7 @@ namespace QuilActors.Host;
 
 /// <summary>Parses, queries and updates RDF without a node, for the command line. A node's limits apply, except the
 /// time limit, since the user can cancel. Errors are thrown as <see cref="GraphException"/>.</summary>
-public static class LocalGraphs
+static class LocalGraphs
 {
     public static Task ReadAsync(Stream bytes, RdfFormat format, string? baseIri, string scope, Action<Quad> take)
         => Run(() => RdfDocuments.Read(bytes, format, baseIri, new BlankNodes(scope), take));

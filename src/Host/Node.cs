@@ -37,7 +37,7 @@ using QuilActors.Storage.Shelves;
 namespace QuilActors.Host;
 
 /// <summary>The composition root of a node: starts and stops its files, journal, sockets and actor tree.</summary>
-public sealed class Node : IAsyncDisposable
+sealed class Node : IAsyncDisposable
 {
     /// <summary>The journal's name in a node's data folder.</summary>
     public const string JournalFile = DataFolder.JournalFile;
@@ -415,7 +415,7 @@ public sealed class Node : IAsyncDisposable
 /// <summary>Why a node ended by itself.</summary>
 /// <param name="Reason">A human-readable cause.</param>
 /// <param name="StandsBy">Whether the node should restart on standby, as when another machine took over.</param>
-public sealed record NodeEnd(string Reason, bool StandsBy)
+sealed record NodeEnd(string Reason, bool StandsBy)
 {
     /// <summary>The members made two branches final: a new start would end the same way.</summary>
     public bool IsForked { get; init; }

@@ -6,7 +6,7 @@ namespace QuilActors.Host;
 
 /// <summary>A garbage collection policy that returns memory to the OS after startup or a burst of uploads, when the
 /// runtime would keep it. During a burst it collects the older generations before they grow large.</summary>
-public sealed class SpareMemory : IDisposable
+sealed class SpareMemory : IDisposable
 {
     /// <summary>The size limit for generation 1. Under writes the runtime lets it reach 100 MiB of mostly garbage, and
     /// that budget cannot be set in the program's configuration files.</summary>

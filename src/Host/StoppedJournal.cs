@@ -15,7 +15,7 @@ using QuilActors.Storage.Journal;
 namespace QuilActors.Host;
 
 /// <summary>Direct access to a stopped node's journal. No node can start on the file while it is open.</summary>
-public sealed class StoppedJournal : IJournalAccess
+sealed class StoppedJournal : IJournalAccess
 {
     internal const string DamageHint = JournalCorruptException.Remedy;
 

@@ -4,7 +4,7 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>Runs long work on a dedicated thread, so that it does not starve actors of pool threads. Work waits for
 /// other work only if the process is at its limit of threads.</summary>
-public static class OwnThread
+static class OwnThread
 {
     /// <summary>Enough for the deepest input that reaches a parser, on any platform. Unused stack costs no
     /// memory.</summary>

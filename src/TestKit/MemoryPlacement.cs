@@ -6,7 +6,7 @@ namespace QuilActors.TestKit;
 /// <summary>In-memory leases for a single process: acquiring always succeeds and starts a new epoch.</summary>
 /// <param name="setLease">Tells the journal which epoch of a shard may write from now on.</param>
 /// <param name="owner">Names the holder.</param>
-public sealed class MemoryPlacement(Action<int, long> setLease, string owner = "test") : IShardPlacement
+sealed class MemoryPlacement(Action<int, long> setLease, string owner = "test") : IShardPlacement
 {
     readonly HeldLeases _held = new();
     readonly Dictionary<ShardId, long> _epochs = [];

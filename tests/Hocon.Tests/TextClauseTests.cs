@@ -198,7 +198,7 @@ public sealed class S07_Unquoted_text
     [InlineData("True", ScalarKind.Text)]
     [InlineData("(a;b<c>~'|%)", ScalarKind.Text)]
     [InlineData("a/b", ScalarKind.Text)]
-    public void S7_words_have_a_type_and_keep_their_spelling(string word, ScalarKind kind)
+    void S7_words_have_a_type_and_keep_their_spelling(string word, ScalarKind kind)
     {
         var scalar = Assert.IsType<HoconScalar>(((HoconObject)Trees.Parse($"a : {word} ")).Find("a"));
         Assert.Equal((kind, word), (scalar.Kind, scalar.Text));

@@ -101,7 +101,7 @@ public sealed class MixTests : IDisposable
     [Theory]
     [InlineData(MixRun.OnDemand, "quil up --nodes 6, with --home and a new folder")]
     [InlineData(MixRun.Off, "set quil.mix.run = on-demand")]
-    public void Without_a_committee_the_mix_says_what_to_do(MixRun run, string hint)
+    void Without_a_committee_the_mix_says_what_to_do(MixRun run, string hint)
     {
         Start(3, Small with { Run = run });
         var refused = Ask<CommsRefused>(0, new WakeMix());

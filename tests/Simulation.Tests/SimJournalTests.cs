@@ -9,7 +9,7 @@ namespace QuilActors.Simulation.Tests;
 
 public sealed class SimJournalConformanceTests : JournalConformance
 {
-    protected override ValueTask<JournalUnderTest> Open()
+    private protected override ValueTask<JournalUnderTest> Open()
     {
         var world = World.Create(1);
         var journal = world.AddNode(_ => { }).Journal;

@@ -59,13 +59,13 @@ public sealed class SimPlacementTests : SharedPlacementConformance, IDisposable
 
     public void Dispose() => _world.Dispose();
 
-    protected override async ValueTask<PlacementUnderTest> Open()
+    private protected override async ValueTask<PlacementUnderTest> Open()
     {
         _database = _world.AddDatabase();
         return new PlacementUnderTest(_database.Journal, await NewHolder(), () => ValueTask.CompletedTask);
     }
 
-    protected override ValueTask<IShardPlacement> Join(PlacementUnderTest store) => NewHolder();
+    private protected override ValueTask<IShardPlacement> Join(PlacementUnderTest store) => NewHolder();
 
     protected override Task<T> Begin<T>(Func<ValueTask<T>> call)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.TestKit.Tests;
 
 public sealed class MemoryJournalTests : JournalConformance
 {
-    protected override ValueTask<JournalUnderTest> Open()
+    private protected override ValueTask<JournalUnderTest> Open()
     {
         var journal = new MemoryJournal();
         var placement = new MemoryPlacement(journal.SetLease);
@@ -18,7 +18,7 @@ public sealed class MemoryJournalTests : JournalConformance
 
 public sealed class MemoryPlacementTests : PlacementConformance
 {
-    protected override ValueTask<PlacementUnderTest> Open()
+    private protected override ValueTask<PlacementUnderTest> Open()
     {
         var journal = new MemoryJournal();
         return ValueTask.FromResult(new PlacementUnderTest(
@@ -28,5 +28,5 @@ public sealed class MemoryPlacementTests : PlacementConformance
 
 public sealed class MemorySnapshotsTests : SnapshotConformance
 {
-    protected override ValueTask<ISnapshots> Open() => ValueTask.FromResult<ISnapshots>(new MemorySnapshots());
+    private protected override ValueTask<ISnapshots> Open() => ValueTask.FromResult<ISnapshots>(new MemorySnapshots());
 }

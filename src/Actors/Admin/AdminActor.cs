@@ -19,7 +19,7 @@ namespace QuilActors.Actors.Admin;
 /// <summary>/user/admin: collects the admin API's data from events and other actors into the <see cref="AdminFeed"/>,
 /// so that viewers add no load to the actors they watch. It polls the chain on every tick and the others once a second,
 /// with one outstanding request of each kind.</summary>
-public sealed class AdminActor : ReceiveActor, IWithTimers
+sealed class AdminActor : ReceiveActor, IWithTimers
 {
     /// <summary>The maximum number of missed frame events to emit in one tick.</summary>
     public const int FramesPerTurnMax = 16;

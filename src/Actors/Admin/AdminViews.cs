@@ -13,7 +13,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>Converts actor replies to admin API records.</summary>
-public sealed class AdminViews(AdminSettings settings)
+sealed class AdminViews(AdminSettings settings)
 {
     public MeshViews Mesh { get; } = new(settings);
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Admin;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>Converts consensus state to admin API records.</summary>
-public sealed class ConsensusViews(AdminViews views)
+sealed class ConsensusViews(AdminViews views)
 {
     /// <param name="round">The reel's current round.</param>
     /// <param name="chain">The chain's status, including votes.</param>

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Admin;
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>Inspects a running actor system from any thread, and carries out operator commands on its actors.</summary>
-public sealed class Inspector
+sealed class Inspector
 {
     readonly InspectedActors _all;
 
@@ -193,7 +193,7 @@ public sealed class Inspector
 }
 
 /// <summary>The cause recorded for a restart that an operator requested.</summary>
-public sealed class OperatorRestartException() : AkkaException("restart requested by the operator");
+sealed class OperatorRestartException() : AkkaException("restart requested by the operator");
 
 /// <summary>An actor did not answer in time; the message says what it is doing and for how long.</summary>
-public sealed class ActorBusyException(string message) : TimeoutException(message);
+sealed class ActorBusyException(string message) : TimeoutException(message);

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>A log sink that copies each line to the admin feed before passing it on.</summary>
-public sealed class LogFeed(ILogSink log, AdminFeed feed) : ILogSink
+sealed class LogFeed(ILogSink log, AdminFeed feed) : ILogSink
 {
     /// <summary>The type of the events in <see cref="AdminFeed.Logs"/>.</summary>
     public const string EventType = "log";

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>Converts gossip meshes and peer scores to admin API records.</summary>
-public sealed class MeshViews(AdminSettings settings)
+sealed class MeshViews(AdminSettings settings)
 {
     public MeshView MeshOf(TopicState topic, IReadOnlyDictionary<PeerId, double> scores)
     {

@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Admin;
 /// <param name="Consensus">/user/consensus.</param>
 /// <param name="Shards">/user/shards.</param>
 /// <param name="Files">/user/os/files.</param>
-public sealed record NodeActors(
+sealed record NodeActors(
     IActorRef Net, IActorRef Topics, IActorRef Consensus, IActorRef Shards, IActorRef Files)
 {
     /// <summary>/user/lookups.</summary>

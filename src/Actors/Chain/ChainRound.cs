@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>Asks /user/consensus for the leader schedule and recent forks. Answer: <see cref="ChainRound"/>.</summary>
-public sealed record GetRound
+sealed record GetRound
 {
     public static GetRound Instance { get; } = new();
 }
@@ -14,7 +14,7 @@ public sealed record GetRound
 /// <param name="Next">The next frame's leaders in order, each with its delay after the head's timestamp.</param>
 /// <param name="Made">The newest frames, newest first.</param>
 /// <param name="Branches">Branches other than the head's, newest first.</param>
-public sealed record ChainRound(
+sealed record ChainRound(
     ulong Head, int CheckpointFrames, IReadOnlyList<(Bytes32 Prover, int OpensMilliseconds)> Next,
     IReadOnlyList<FrameMade> Made, IReadOnlyList<BranchEnd> Branches)
 {
@@ -47,12 +47,12 @@ public sealed record ChainRound(
 
 /// <param name="Position">Its prover's position in the leader order.</param>
 /// <param name="SpacingMilliseconds">The time since its parent's timestamp.</param>
-public sealed record FrameMade(ulong Number, Bytes32 Prover, int Position, long SpacingMilliseconds);
+sealed record FrameMade(ulong Number, Bytes32 Prover, int Position, long SpacingMilliseconds);
 
 /// <param name="Fork">Number of the branch's common ancestor with the head.</param>
 /// <param name="Number">Number of its last frame.</param>
 /// <param name="Selector">Selector of its last frame.</param>
 /// <param name="Prover">Leader of its last frame.</param>
 /// <param name="PreferredBy">Releases of Quilibrium that would follow it instead of the head's branch.</param>
-public sealed record BranchEnd(
+sealed record BranchEnd(
     ulong Fork, ulong Number, Bytes32 Selector, Bytes32 Prover, IReadOnlyList<string> PreferredBy);

@@ -18,7 +18,7 @@ namespace QuilActors.Actors.Chain;
 /// <see cref="SubmitRequest"/> and <see cref="SubmitWork"/>. A broken invariant stops the chain at once, the fourth
 /// failure within a minute does too: a wrong chain is worse than a stopped one. It then says so by
 /// <see cref="ChainStopped"/> and stays stopped.</summary>
-public sealed class ConsensusSupervisor : ReceiveActor
+sealed class ConsensusSupervisor : ReceiveActor
 {
     const int FailuresMax = 3;
 
@@ -152,7 +152,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
 }
 
 /// <summary>A safety violation: the members finalized two conflicting branches.</summary>
-public sealed class ForkedException(string message) : ChainStoppedException(message);
+sealed class ForkedException(string message) : ChainStoppedException(message);
 
 /// <summary>Resolves the VDF profile of a consensus profile.</summary>
 static class VdfLink

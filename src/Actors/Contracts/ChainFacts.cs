@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Chain;
 /// <param name="HeadSelector">Its selector.</param>
 /// <param name="Undone">Selectors that left the head's branch, newest first.</param>
 /// <param name="Applied">Frames that joined it, oldest first.</param>
-public sealed record HeadChanged(
+sealed record HeadChanged(
     FrameHeader Head, Bytes32 HeadSelector, IReadOnlyList<Bytes32> Undone, IReadOnlyList<AppliedFrame> Applied);
 
 /// <summary>A frame of the head's branch and what it did.</summary>
@@ -23,7 +23,7 @@ public sealed record HeadChanged(
 /// <param name="ExecutedUpTo">Number of the newest ancestor whose requests are in the state this header describes.
 /// </param>
 /// <param name="Committed">Shard entries that the state of this header has and its parent's has not.</param>
-public sealed record AppliedFrame(
+sealed record AppliedFrame(
     FrameHeader Header, FrameBody Body, Bytes32 Selector, ReadOnlyMemory<byte> MasterOutputY, bool IsChallenge,
     ulong ExecutedUpTo, IReadOnlyList<ShardEntryCommitted> Committed);
 
@@ -32,17 +32,17 @@ public sealed record AppliedFrame(
 /// <param name="Cut">The batches it covers.</param>
 /// <param name="BaseFrame">The frame at which it was made.</param>
 /// <param name="Frame">The frame that included it.</param>
-public sealed record ShardEntryCommitted(
+sealed record ShardEntryCommitted(
     ShardEntry Entry, IReadOnlyList<AuthorCut> Cut, ulong BaseFrame, ulong Frame);
 
 /// <summary>Event stream: the chain has been recovered from its journal, with this head and these shard
 /// entries.</summary>
-public sealed record ChainRecovered(
+sealed record ChainRecovered(
     FrameHeader Head, Bytes32 HeadSelector, IReadOnlyList<ShardEntryCommitted> Entries);
 
 /// <summary>Event stream: the chain has stopped until the node is restarted. The node should shut down.</summary>
 /// <param name="IsForked">The members finalized two branches, which a restart does not fix.</param>
-public sealed record ChainStopped(string Reason, bool IsForked = false)
+sealed record ChainStopped(string Reason, bool IsForked = false)
 {
     /// <summary>The network runs at a level that this program does not support.</summary>
     internal bool IsOutdated { get; init; }
@@ -52,25 +52,25 @@ public sealed record ChainStopped(string Reason, bool IsForked = false)
 /// <param name="RequestHash">The request's hash.</param>
 /// <param name="Frame">The frame that included it.</param>
 /// <param name="Result">"Applied" or the reason why not.</param>
-public sealed record RequestExecuted(Bytes32 RequestHash, ulong Frame, string Result);
+sealed record RequestExecuted(Bytes32 RequestHash, ulong Frame, string Result);
 
 /// <summary>To /user/consensus: put this request into a frame. It is gossiped and kept until it is included or expires.
 /// Answer: <see cref="RequestAccepted"/> or <see cref="RequestRefused"/>.</summary>
-public sealed record SubmitRequest(Request Request)
+sealed record SubmitRequest(Request Request)
 {
     /// <summary>The visitor whose budget pays for verifying a ticket; null for the signer's.</summary>
     internal PeerOrigin? From { get; init; }
 }
 
-public sealed record RequestAccepted(Bytes32 RequestHash);
+sealed record RequestAccepted(Bytes32 RequestHash);
 
-public sealed record RequestRefused(Bytes32 RequestHash, string Reason)
+sealed record RequestRefused(Bytes32 RequestHash, string Reason)
 {
     internal const string NoShards = "a chain with open consensus has no shards";
 }
 
 /// <summary>To /user/consensus: verify this work proof and add it to the pool.</summary>
-public sealed record SubmitWork(WorkProof Proof);
+sealed record SubmitWork(WorkProof Proof);
 
 /// <summary>To /user/shards: answer this frame's challenge for a shard. Answer: <see cref="StorageProved"/> or
 /// <see cref="StorageMissing"/>, within a slot.</summary>
@@ -83,7 +83,7 @@ public sealed record SubmitWork(WorkProof Proof);
 /// <param name="Filter">The chain.</param>
 /// <param name="Steps">Chunks to open, at most k; the entry's leaf count bounds it.</param>
 /// <param name="IndexSteps">Entries of the shard's index to open.</param>
-public sealed record ProveStorage(
+sealed record ProveStorage(
     ulong Frame, Bytes32 Selector, ReadOnlyMemory<byte> MasterOutputY, ShardEntry Entry, IReadOnlyList<AuthorCut> Cut,
     Bytes32 Prover, Bytes32 Filter, int Steps, int IndexSteps = 0)
 {
@@ -93,8 +93,8 @@ public sealed record ProveStorage(
 
 /// <summary>Answer of a shard that holds what was asked.</summary>
 /// <param name="Index">The index proof; empty where none was asked for.</param>
-public sealed record StorageProved(
+sealed record StorageProved(
     ulong Frame, Bytes32 ShardId, StorageBody Body, ReadOnlyMemory<byte> Index = default);
 
 /// <summary>Answer of a shard that cannot prove; the challenge counts as missed.</summary>
-public sealed record StorageMissing(ulong Frame, Bytes32 ShardId, string Reason);
+sealed record StorageMissing(ulong Frame, Bytes32 ShardId, string Reason);

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>Asks /user/consensus. Answer: <see cref="ChainStatus"/>.</summary>
-public sealed record GetChainStatus
+sealed record GetChainStatus
 {
     public static GetChainStatus Instance { get; } = new();
 }
@@ -27,7 +27,7 @@ public sealed record GetChainStatus
 /// <param name="FramesFollowed">Others' frames that became its head since its start.</param>
 /// <param name="Members">Active members of the filter, by rank.</param>
 /// <param name="RequestsWaiting">Requests in the pool.</param>
-public sealed record ChainStatus(
+sealed record ChainStatus(
     ChainPhase Phase, string Reason, string Profile, Bytes32 Filter, Bytes32 Genesis, FrameHeader? Head,
     Bytes32 HeadSelector, ulong MasterNumber, ulong FramesBehind, ChainVdf Vdf, bool IsLeader, ulong FramesMade,
     ulong FramesFollowed, IReadOnlyList<Bytes32> Members, int RequestsWaiting)
@@ -46,14 +46,14 @@ public sealed record ChainStatus(
 /// <param name="PerSecond">Measured on the newest run; 0 before the first.</param>
 /// <param name="Secure">False if the discriminant is too small for an untrusted network.</param>
 /// <param name="NotResumable">Why a long run cannot be resumed after a crash; null if it can.</param>
-public sealed record ChainVdf(
+sealed record ChainVdf(
     string Profile, uint Difficulty, uint Position, uint Total, double PerSecond, bool Secure,
     string? NotResumable = null);
 
 /// <summary>Asks /user/consensus for a frame of the head's branch. Answer: <see cref="ChainFrame"/> or
 /// <see cref="ChainFrameMissing"/>.</summary>
 /// <param name="Number">Null for the head.</param>
-public sealed record GetFrame(ulong? Number)
+sealed record GetFrame(ulong? Number)
 {
     internal bool WithBody { get; init; }
 }
@@ -62,11 +62,11 @@ public sealed record GetFrame(ulong? Number)
 /// </summary>
 /// <param name="Before">Only frames with a smaller number; null for all.</param>
 /// <param name="Limit">1 to 256.</param>
-public sealed record ListFrames(ulong? Before, int Limit);
+sealed record ListFrames(ulong? Before, int Limit);
 
 /// <summary>A page of frames, newest first.</summary>
 /// <param name="KeptFrom">The oldest retained frame, if the requested ones have been pruned.</param>
-public sealed record ChainFrames(IReadOnlyList<ChainFrame> Items, ulong? KeptFrom = null);
+sealed record ChainFrames(IReadOnlyList<ChainFrame> Items, ulong? KeptFrom = null);
 
 /// <param name="Header">Its header.</param>
 /// <param name="Selector">Its selector.</param>
@@ -75,7 +75,7 @@ public sealed record ChainFrames(IReadOnlyList<ChainFrame> Items, ulong? KeptFro
 /// <param name="SizeBytes">Of header and body.</param>
 /// <param name="EmissionUnits">E of the frame; null for old frames, whose state is not held any more.</param>
 /// <param name="SpacingMilliseconds">The time since its parent's timestamp; null at frame 0.</param>
-public sealed record ChainFrame(
+sealed record ChainFrame(
     FrameHeader Header, Bytes32 Selector, int Requests, int Proofs, int SizeBytes, UInt128? EmissionUnits,
     long? SpacingMilliseconds)
 {
@@ -87,11 +87,11 @@ public sealed record ChainFrame(
 }
 
 /// <param name="KeptFrom">The oldest retained frame, if the requested one has been pruned.</param>
-public sealed record ChainFrameMissing(ulong? Number, ulong? KeptFrom = null);
+sealed record ChainFrameMissing(ulong? Number, ulong? KeptFrom = null);
 
 /// <summary>Asks /user/consensus. Answer: <see cref="ChainEarnings"/>.</summary>
 /// <param name="History">Newest frames to give the history of, 0 to 3,600.</param>
-public sealed record GetEarnings(int History);
+sealed record GetEarnings(int History);
 
 /// <summary>The reward ledger's journal, as of one frame.</summary>
 /// <param name="Frame">The newest frame that is counted.</param>
@@ -103,7 +103,7 @@ public sealed record GetEarnings(int History);
 /// <param name="TotalEmittedUnits">Over the frames of the head's branch.</param>
 /// <param name="Provers">By address.</param>
 /// <param name="History">Oldest first; this node's own.</param>
-public sealed record ChainEarnings(
+sealed record ChainEarnings(
     ulong Frame, Bytes32 Selector, UInt128 EmissionUnits, UInt128 ScoreTotal, UInt128 BasisUnits, ulong WorldStateBytes,
     UInt128 TotalEmittedUnits, IReadOnlyList<ProverEarnings> Provers, IReadOnlyList<FrameRewardEntry> History)
 {
@@ -122,7 +122,7 @@ public sealed record ChainEarnings(
 
 /// <summary>This node rejected a work proof.</summary>
 /// <param name="Frame">The challenging frame.</param>
-public sealed record ProofRejected(ulong Frame, Bytes32 Prover, Bytes32 ShardId, WorkReject Reason);
+sealed record ProofRejected(ulong Frame, Bytes32 Prover, Bytes32 ShardId, WorkReject Reason);
 
 /// <param name="Prover">Consensus address.</param>
 /// <param name="Score">Work score of the newest frame, Q32.32.</param>
@@ -135,13 +135,13 @@ public sealed record ProofRejected(ulong Frame, Bytes32 Prover, Bytes32 ShardId,
 /// <param name="ProofsAccepted">On the head's branch.</param>
 /// <param name="ProofsMissed">On the head's branch.</param>
 /// <param name="ProofsRejected">Refused here since the start.</param>
-public sealed record ProverEarnings(
+sealed record ProverEarnings(
     Bytes32 Prover, UInt128 Score, UInt128 StorageScore, UInt128 LeaderScore, ulong StorageBytes, UInt128 NowUnits,
     UInt128 AccruedUnits, UInt128 ConfirmedUnits, ulong ProofsAccepted, ulong ProofsMissed, ulong ProofsRejected);
 
 /// <summary>What one frame paid this node.</summary>
 /// <param name="State"><see cref="Accrued"/>, <see cref="Confirmed"/> or <see cref="Reverted"/>.</param>
-public sealed record FrameRewardEntry(
+sealed record FrameRewardEntry(
     ulong Frame, Bytes32 Selector, long TimestampMs, string State, UInt128 Units, UInt128 Score, UInt128 ScoreTotal,
     UInt128 EmissionUnits, int ProofsAccepted)
 {
@@ -154,25 +154,25 @@ public sealed record FrameRewardEntry(
 }
 
 /// <summary>Asks /user/consensus. Answer: <see cref="ShardEntryList"/>.</summary>
-public sealed record GetShardEntries
+sealed record GetShardEntries
 {
     public static GetShardEntries Instance { get; } = new();
 }
 
 /// <param name="Frame">The head they belong to.</param>
 /// <param name="Items">By shard id; only shards with an entry.</param>
-public sealed record ShardEntryList(ulong Frame, IReadOnlyList<ShardEntryState> Items);
+sealed record ShardEntryList(ulong Frame, IReadOnlyList<ShardEntryState> Items);
 
 /// <param name="Committed">The entry, its cut and its frame.</param>
 /// <param name="Provers">Addresses of the shard's Active provers, ascending.</param>
-public sealed record ShardEntryState(ShardEntryCommitted Committed, IReadOnlyList<Bytes32> Provers);
+sealed record ShardEntryState(ShardEntryCommitted Committed, IReadOnlyList<Bytes32> Provers);
 
 /// <summary>Asks /user/consensus. Answer: <see cref="SuccessionsRead"/>.</summary>
 /// <param name="Payer">Consensus address of the account that would pay for a succession request.</param>
-public sealed record GetSuccessions(Bytes32 Payer);
+sealed record GetSuccessions(Bytes32 Payer);
 
 /// <param name="Chain">Null unless this node is in sync: with a stale head a reveal would come too late.</param>
-public sealed record SuccessionsRead(SuccessionsAt? Chain, CoinList Coins)
+sealed record SuccessionsRead(SuccessionsAt? Chain, CoinList Coins)
 {
     public static SuccessionsRead None { get; } = new(null, CoinList.None);
 }

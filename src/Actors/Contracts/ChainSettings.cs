@@ -8,7 +8,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>The settings and dependencies of /user/consensus.</summary>
-public sealed record ChainSettings
+sealed record ChainSettings
 {
     public required Genesis Genesis { get; init; }
 

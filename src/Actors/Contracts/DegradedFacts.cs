@@ -4,7 +4,7 @@ namespace QuilActors.Actors.Admin;
 /// <see cref="SubjectRestored"/> with the same subject.</summary>
 /// <param name="Subject">Path or name, e.g. <c>/user/shards</c>.</param>
 /// <param name="Reason">A one-line, human-readable cause.</param>
-public sealed record SubjectDegraded(string Subject, string Reason);
+sealed record SubjectDegraded(string Subject, string Reason);
 
 /// <summary>Published on the event stream when a degraded component has recovered.</summary>
-public sealed record SubjectRestored(string Subject);
+sealed record SubjectRestored(string Subject);

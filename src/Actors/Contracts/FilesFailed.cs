@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Os;
 
 /// <summary>Why an object store request failed. Each gateway maps it to its own error codes.</summary>
-public enum FilesError
+enum FilesError
 {
     NoSuchBucket,
     NoSuchKey,
@@ -64,7 +64,7 @@ public enum FilesError
 /// <summary>The answer to any request of this namespace that did not succeed.</summary>
 /// <param name="Error">What kind of failure.</param>
 /// <param name="Message">One line for people: cause and what to do.</param>
-public sealed record FilesFailed(FilesError Error, string Message)
+sealed record FilesFailed(FilesError Error, string Message)
 {
     /// <summary>The sender of a block is to repeat it, and to read no further ones meanwhile.</summary>
     internal static FilesFailed AwaitsRoom { get; }

@@ -6,11 +6,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>To the chain: set this node's desired membership state. Answer: <see cref="MemberStanding"/>.</summary>
-public sealed record SetAim(MemberAim Aim);
+sealed record SetAim(MemberAim Aim);
 
 /// <summary>To the chain: sponsor the admission of the node with this key. Answer:
 /// <see cref="MemberStanding"/>.</summary>
-public sealed record AdmitMember(Bytes32 PublicKey);
+sealed record AdmitMember(Bytes32 PublicKey);
 
 /// <summary>To the chain: this node's operator has revoked the key. Answer: <see cref="MemberStanding"/>.</summary>
 sealed record ExpelMember(Bytes32 PublicKey);
@@ -30,7 +30,7 @@ sealed record GetLevelStanding(int? Vote = null);
 sealed record LevelReached(int Level);
 
 /// <summary>Asks the chain for its members. Answer: <see cref="MemberStanding"/>.</summary>
-public sealed record GetMembers
+sealed record GetMembers
 {
     public static GetMembers Instance { get; } = new();
 }
@@ -42,7 +42,7 @@ public sealed record GetMembers
 /// <param name="Members">All who are or were members, by address.</param>
 /// <param name="Applicants">Keys of those who want to join.</param>
 /// <param name="Copies">It is copying the members' data in order to become active.</param>
-public sealed record MemberStanding(
+sealed record MemberStanding(
     MemberAim Aim, MemberState? State, ulong Head, IReadOnlyList<MemberFact> Members,
     IReadOnlyList<Bytes32> Applicants, bool Copies)
 {
@@ -96,4 +96,4 @@ public sealed record MemberStanding(
 /// <param name="Since">The frame that brought it into its state.</param>
 /// <param name="Silence">Final checkpoints in a row that it did not vote on.</param>
 /// <param name="Position">Its position in the next frame's leader order; negative if it does not lead.</param>
-public sealed record MemberFact(Member Member, ulong Since, ulong Silence, int Position);
+sealed record MemberFact(Member Member, ulong Since, ulong Silence, int Position);

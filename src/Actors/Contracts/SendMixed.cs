@@ -5,7 +5,7 @@ namespace QuilActors.Actors.Comms.Mix;
 /// <summary>To /user/mix: fills one slot of a future batch. Neither answered nor stored: the sender retries if its peer
 /// returns no receipt.</summary>
 /// <param name="Box">Made by <see cref="Seal.To"/>, of exactly <see cref="BoxBytes"/>.</param>
-public sealed record SendMixed(ReadOnlyMemory<byte> Box)
+sealed record SendMixed(ReadOnlyMemory<byte> Box)
 {
     public const int BoxBytes = 1_005;
 

@@ -3,9 +3,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>Asks /user/shards for all shards of this node. Answer: <see cref="ShardList"/>.</summary>
-public sealed record GetShards;
+sealed record GetShards;
 
-public sealed record ShardList(IReadOnlyList<ShardInfo> Items);
+sealed record ShardList(IReadOnlyList<ShardInfo> Items);
 
 /// <summary>One shard as this node sees it.</summary>
 /// <param name="ShardId">The shard's number in its application.</param>
@@ -20,7 +20,7 @@ public sealed record ShardList(IReadOnlyList<ShardInfo> Items);
 /// <param name="Versions">Newest journalled batch of each author here.</param>
 /// <param name="Holders">Consensus addresses of members whose last seen versions cover the committed cut.</param>
 /// <param name="Epoch">The epoch of its lease; 0 if it is not running.</param>
-public sealed record ShardInfo(
+sealed record ShardInfo(
     uint ShardId, Bytes32 ShardAddress, long Atoms, long Visible, ulong Bytes, uint LeafCount, Bytes32 ContentRoot,
     Bytes32 ChunkRoot, ulong CommittedFrame, IReadOnlyList<AuthorVersion> Versions, IReadOnlyList<Bytes32> Holders,
     long Epoch)
@@ -31,19 +31,19 @@ public sealed record ShardInfo(
 
 /// <param name="Author">Ed25519 key of a node that writes.</param>
 /// <param name="Sequence">Its newest batch in the shard, from 1.</param>
-public sealed record AuthorVersion(Bytes32 Author, ulong Sequence);
+sealed record AuthorVersion(Bytes32 Author, ulong Sequence);
 
 /// <summary>Asks /user/shards for atoms. Answer: <see cref="AtomList"/>, by shard, then key.</summary>
 /// <param name="ShardId">Only this shard; null for all.</param>
 /// <param name="TypePrefix">Only atoms whose type begins with it; may be empty.</param>
 /// <param name="Limit">1 to 10,000.</param>
-public sealed record ListAtoms(uint? ShardId, string TypePrefix, int Limit)
+sealed record ListAtoms(uint? ShardId, string TypePrefix, int Limit)
 {
     /// <summary>Only atoms whose address begins with these hex digits, at most 64.</summary>
     internal string AddressPrefix { get; init; } = "";
 }
 
-public sealed record AtomList(IReadOnlyList<AtomInfo> Items, bool IsTruncated);
+sealed record AtomList(IReadOnlyList<AtomInfo> Items, bool IsTruncated);
 
 /// <summary>One atom, with its type's fields and registers as readable pairs.</summary>
 /// <param name="ShardId">Its shard.</param>
@@ -54,6 +54,6 @@ public sealed record AtomList(IReadOnlyList<AtomInfo> Items, bool IsTruncated);
 /// <param name="Visible">Whether it and all its members are there.</param>
 /// <param name="Members">Number of members of a hyperedge; 0 for a vertex.</param>
 /// <param name="Properties">The values by their property names in the vocabulary.</param>
-public sealed record AtomInfo(
+sealed record AtomInfo(
     uint ShardId, string Kind, Bytes32 Address, string Type, uint Incarnation, bool Visible, int Members,
     IReadOnlyDictionary<string, string> Properties);

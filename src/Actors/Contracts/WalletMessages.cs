@@ -7,13 +7,13 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Ledger;
 
 /// <summary>Asks /user/consensus for somebody's coins. Answer: <see cref="CoinList"/>.</summary>
-public sealed record GetCoins(Bytes32 Owner);
+sealed record GetCoins(Bytes32 Owner);
 
 /// <param name="ExecutedUpTo">Number of the newest frame whose requests count; null before the chain is read.</param>
 /// <param name="Items">By id.</param>
 /// <param name="Claimed">The total earnings that the owner has claimed.</param>
 /// <param name="Circulating">The value of all coins on the chain.</param>
-public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UInt128 Claimed, UInt128 Circulating)
+sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UInt128 Claimed, UInt128 Circulating)
 {
     /// <summary>Before the chain is read.</summary>
     public static CoinList None { get; } = new(null, [], 0, 0);
@@ -42,24 +42,24 @@ public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UI
 sealed record GetCoinIndex;
 
 /// <summary>Asks /user/consensus. Answer: <see cref="FinalProof"/>.</summary>
-public sealed record GetFinalProof
+sealed record GetFinalProof
 {
     public static GetFinalProof Instance { get; } = new();
 }
 
 /// <param name="Certificate">Proves that its source is final; null while only frame 0 is.</param>
-public sealed record FinalProof(FinalityCertificate? Certificate);
+sealed record FinalProof(FinalityCertificate? Certificate);
 
 /// <summary>Asks /user/consensus for the coins of somebody in a final frame. Answer: <see cref="LightRead"/>.</summary>
 /// <param name="Certificate">Proves that the frame is final.</param>
-public sealed record GetLight(Bytes32 Owner, FinalityCertificate Certificate);
+sealed record GetLight(Bytes32 Owner, FinalityCertificate Certificate);
 
 /// <param name="Coins">The index of that frame, or of one near it.</param>
 sealed record AnswerLight(GetLight Query, CoinIndex Coins);
 
 /// <param name="Balance">Null if the frame is not available.</param>
 /// <param name="Trail">From the genesis to the frame's voters; null where this node knows none.</param>
-public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
+sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
 {
     /// <summary>The frame of the balance.</summary>
     internal FrameNode? Final { get; init; }
@@ -71,10 +71,10 @@ public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
 }
 
 /// <summary>To /user/wallet: an operation on the node's own coins. Answer: <see cref="OrderState"/>.</summary>
-public abstract record WalletOrder;
+abstract record WalletOrder;
 
 /// <summary>Pay an amount, in as many steps as the coins need.</summary>
-public sealed record PayOrder(Bytes32 To, UInt128 Units) : WalletOrder;
+sealed record PayOrder(Bytes32 To, UInt128 Units) : WalletOrder;
 
 /// <summary>Pay all coins, less the fees.</summary>
 sealed record PayAllOrder(Bytes32 To) : WalletOrder
@@ -84,14 +84,14 @@ sealed record PayAllOrder(Bytes32 To) : WalletOrder
 }
 
 /// <summary>Mint a coin from all final, unclaimed earnings.</summary>
-public sealed record ClaimOrder : WalletOrder;
+sealed record ClaimOrder : WalletOrder;
 
 /// <summary>Submit a single coin request unchanged.</summary>
-public sealed record CoinOrder(ICoinRequest What) : WalletOrder;
+sealed record CoinOrder(ICoinRequest What) : WalletOrder;
 
 /// <summary>To /user/wallet. Answer: <see cref="OrderState"/>, with <see cref="OrderPhase.Unknown"/> for one that is
 /// long done, or whose outcome this node cannot tell.</summary>
-public sealed record GetOrder(long Id);
+sealed record GetOrder(long Id);
 
 /// <summary>To /user/wallet. Answer: an array of <see cref="OrderState"/>, newest first.</summary>
 sealed record ListOrders;
@@ -105,7 +105,7 @@ sealed record WalletUnread(string Reason);
 /// <param name="Book">It must not be changed.</param>
 sealed record WalletRead(OrderBook Book, Funds Funds);
 
-public enum OrderPhase
+enum OrderPhase
 {
     Unknown,
     Waiting,
@@ -118,7 +118,7 @@ public enum OrderPhase
 /// <param name="Reason">Why it failed, or what it waits for.</param>
 /// <param name="Frame">The newest frame that included one of its requests; 0 for none.</param>
 /// <param name="Fee">Units that its requests have burned.</param>
-public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong Frame, UInt128 Fee = default)
+sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong Frame, UInt128 Fee = default)
 {
     /// <summary>While this is false, an order that is <see cref="OrderPhase.Done"/> is only included, and a reorg may
     /// revert it.</summary>

@@ -9,7 +9,7 @@ namespace QuilActors.Actors.Os;
 interface IBucketReply;
 
 /// <summary>Makes a bucket. Answer: <see cref="BucketCreated"/> after a majority has journalled it.</summary>
-public sealed record CreateBucket(string Bucket) : IFilesRequest<BucketCreated>
+sealed record CreateBucket(string Bucket) : IFilesRequest<BucketCreated>
 {
     /// <summary>Enables versioning and object lock.</summary>
     public bool HasLock { get; init; }
@@ -18,15 +18,15 @@ public sealed record CreateBucket(string Bucket) : IFilesRequest<BucketCreated>
     internal IReadOnlyList<SetBucket> Settings { get; init; } = [];
 }
 
-public sealed record BucketCreated(string Bucket, Instant Created) : IBucketReply;
+sealed record BucketCreated(string Bucket, Instant Created) : IBucketReply;
 
 /// <summary>Removes an empty bucket. Answer: <see cref="BucketDeleted"/>.</summary>
-public sealed record DeleteBucket(string Bucket) : IFilesRequest<BucketDeleted>;
+sealed record DeleteBucket(string Bucket) : IFilesRequest<BucketDeleted>;
 
-public sealed record BucketDeleted(string Bucket) : IBucketReply;
+sealed record BucketDeleted(string Bucket) : IBucketReply;
 
 /// <summary>Asks whether a bucket exists. Answer: <see cref="BucketInfo"/>.</summary>
-public sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>, IForwardableRead
+sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>, IForwardableRead
 {
     /// <summary>For a bucket without a policy the answer may be stale by up to <see cref="LagMax"/>, which saves a busy
     /// node the quorum read.</summary>
@@ -39,7 +39,7 @@ public sealed record HeadBucket(string Bucket) : IFilesRequest<BucketInfo>, IFor
 }
 
 /// <summary>A bucket and when it was made.</summary>
-public sealed record BucketInfo(string Name, Instant Created)
+sealed record BucketInfo(string Name, Instant Created)
 {
     /// <summary>A <see cref="TagList"/>; null when none were set.</summary>
     public string? Tags { get; init; }
@@ -53,7 +53,7 @@ public sealed record BucketInfo(string Name, Instant Created)
 }
 
 /// <summary>The kinds of bucket configuration.</summary>
-public enum BucketSetting
+enum BucketSetting
 {
     Tags,
 
@@ -69,7 +69,7 @@ public enum BucketSetting
     Ownership,
 }
 
-public static class BucketSettings
+static class BucketSettings
 {
     /// <summary>The bucket register that stores the setting.</summary>
     public static Bytes32 Property(this BucketSetting setting) => setting switch
@@ -92,16 +92,16 @@ public static class BucketSettings
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Setting">The setting to change.</param>
 /// <param name="Text">At most <see cref="FilesLimits.SettingBytesMax"/> of UTF-8; null removes the setting.</param>
-public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text) : IFilesRequest<BucketSet>
+sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text) : IFilesRequest<BucketSet>
 {
     /// <summary>Replaces the text. It is applied under the bucket's lock, so concurrent changes are all kept.</summary>
     internal TagChange? TagChange { get; init; }
 }
 
-public sealed record BucketSet(string Bucket) : IBucketReply;
+sealed record BucketSet(string Bucket) : IBucketReply;
 
 /// <summary>Asks for all buckets. Answer: <see cref="BucketList"/>.</summary>
-public sealed record ListBuckets : IFilesRequest<BucketList>, IForwardableRead
+sealed record ListBuckets : IFilesRequest<BucketList>, IForwardableRead
 {
     /// <inheritdoc cref="GetStaleness"/>
     public bool IsEventual { get; init; }
@@ -109,10 +109,10 @@ public sealed record ListBuckets : IFilesRequest<BucketList>, IForwardableRead
 
 /// <summary>An eventual read is served from local state, without a quorum read. This asks how stale that state
 /// is.</summary>
-public sealed record GetStaleness : IFilesRequest<Staleness>;
+sealed record GetStaleness : IFilesRequest<Staleness>;
 
 /// <param name="Frames">Slots since the node last caught up with a majority; null while it reads its journal.</param>
-public sealed record Staleness(long? Frames);
+sealed record Staleness(long? Frames);
 
 /// <summary>All buckets by the UTF-8 bytes of their names.</summary>
-public sealed record BucketList(IReadOnlyList<BucketInfo> Items);
+sealed record BucketList(IReadOnlyList<BucketInfo> Items);

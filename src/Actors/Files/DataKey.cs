@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Os;
 /// <summary>The data key of an SSE-KMS or SSE-C object. It is never stored: every request that reads or writes a
 /// block supplies it.</summary>
 [Secret]
-public sealed class DataKey(byte[] bytes)
+sealed class DataKey(byte[] bytes)
 {
     /// <summary>No digest of the plaintext may be stored, because it would confirm a guess of the content.</summary>
     internal bool HidesDigests { get; init; }

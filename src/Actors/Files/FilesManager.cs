@@ -22,7 +22,7 @@ namespace QuilActors.Actors.Os;
 /// answered after the shards have caught up with a majority, or by another member; changes are ops in the shards. Each
 /// upload is a child actor, and the children <c>shared-uploads</c> and <c>multipart</c> serve multipart uploads.
 /// </summary>
-public sealed class FilesManager : ReceiveActor, IInspectable
+sealed class FilesManager : ReceiveActor, IInspectable
 {
     /// <summary>Requests that wait for the shards; more are Busy.</summary>
     public const int WaitingMax = 1024;

@@ -9,7 +9,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Os;
 
 /// <summary>The settings and dependencies of /user/os/files.</summary>
-public sealed record FilesSettings
+sealed record FilesSettings
 {
     /// <summary>/user/shards.</summary>
     public required IActorRef Shards { get; init; }

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Os;
 
 /// <summary>To /user/os/files: apply the buckets' lifecycle rules now. Answer: <see cref="ObjectsExpired"/> or
 /// <see cref="FilesFailed"/>.</summary>
-public sealed record ExpireObjects : IFilesRequest<ObjectsExpired>
+sealed record ExpireObjects : IFilesRequest<ObjectsExpired>
 {
     /// <summary>Overrides the current time.</summary>
     internal Instant? At { get; init; }
@@ -19,7 +19,7 @@ public sealed record ExpireObjects : IFilesRequest<ObjectsExpired>
 
 /// <param name="Versions">Objects, versions and delete markers.</param>
 /// <param name="Uploads">Unfinished multipart uploads.</param>
-public sealed record ObjectsExpired(long Versions, long Uploads);
+sealed record ObjectsExpired(long Versions, long Uploads);
 
 /// <summary>To the files manager: a page of versions as the catalogue has them.</summary>
 sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After)

@@ -11,13 +11,13 @@ namespace QuilActors.Actors.Os;
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="Part">1 to <see cref="FilesLimits.PartsMax"/>; need not be dense.</param>
 /// <remarks>Handled by <see cref="Files.SharedUploadsActor.BeginAsync"/>.</remarks>
-public sealed record BeginPart(Bytes32 UploadId, uint Part) : IFilesRequest<PartBegun>
+sealed record BeginPart(Bytes32 UploadId, uint Part) : IFilesRequest<PartBegun>
 {
     /// <summary>Set only for an SSE-KMS upload.</summary>
     public DataKey? DataKey { get; init; }
 }
 
-public sealed record PartBegun(Bytes32 PartUploadId);
+sealed record PartBegun(Bytes32 PartUploadId);
 
 /// <summary>Makes the attempt the part's content; an earlier one is dropped. All its blocks must have been answered
 /// before. Answer: <see cref="PartStored"/>, journalled: the part is in <see cref="ListParts"/> and survives a restart.
@@ -26,7 +26,7 @@ public sealed record PartBegun(Bytes32 PartUploadId);
 /// <param name="Md5">16 bytes: MD5 of the part's plaintext.</param>
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
 /// <remarks>Handled by <see cref="Files.UploadActor.Complete"/>.</remarks>
-public sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size) : IFilesRequest<PartStored>
+sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size) : IFilesRequest<PartStored>
 {
     /// <summary>Opaque data that the gateway needs to complete the upload; at most <see cref="ChecksumBytesMax"/> of
     /// UTF-8.</summary>
@@ -35,7 +35,7 @@ public sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size) 
     public const int ChecksumBytesMax = 256;
 }
 
-public sealed record PartStored(uint Part);
+sealed record PartStored(uint Part);
 
 /// <summary>Joins the listed parts, in the order of their numbers, to the object and makes it visible; other parts are
 /// dropped. The object's ETag is MD5 over the binary MD5s of the parts, and <c>-n</c>. Answer:
@@ -43,7 +43,7 @@ public sealed record PartStored(uint Part);
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="Parts">Ascending part numbers, each with the MD5 that the client got.</param>
 /// <remarks>Handled by <see cref="Files.SharedCompletion.RunAsync"/>.</remarks>
-public sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartReference> Parts)
+sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartReference> Parts)
     : IFilesRequest<ObjectStored>
 {
     /// <summary>What must be true of the object that is replaced. If it fails, the upload stays open.</summary>
@@ -62,23 +62,23 @@ public sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartRefer
 
 /// <param name="Part">Its number.</param>
 /// <param name="Md5">16 bytes.</param>
-public sealed record PartReference(uint Part, byte[] Md5);
+sealed record PartReference(uint Part, byte[] Md5);
 
 /// <summary>Asks for the completed parts of an upload. Answer: <see cref="PartList"/>.</summary>
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
 /// <param name="After">Only parts above this number.</param>
 /// <param name="Max">0 to <see cref="FilesLimits.UploadItemsMax"/>.</param>
-public sealed record ListParts(Bytes32 UploadId, uint After, int Max) : IFilesRequest<PartList>;
+sealed record ListParts(Bytes32 UploadId, uint After, int Max) : IFilesRequest<PartList>;
 
 /// <summary>Parts by number, with the bucket and key of their upload.</summary>
-public sealed record PartList(string Bucket, string Key, IReadOnlyList<PartInfo> Items, bool IsTruncated)
+sealed record PartList(string Bucket, string Key, IReadOnlyList<PartInfo> Items, bool IsTruncated)
 {
     /// <summary>The metadata given when the upload began.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = FilesLimits.NoNotes;
 }
 
 /// <summary>A completed part.</summary>
-public sealed record PartInfo(uint Part, ulong Size, byte[] Md5, Instant Modified)
+sealed record PartInfo(uint Part, ulong Size, byte[] Md5, Instant Modified)
 {
     /// <summary>From <see cref="CompletePart"/>.</summary>
     public string Checksum { get; init; } = "";
@@ -86,7 +86,7 @@ public sealed record PartInfo(uint Part, ulong Size, byte[] Md5, Instant Modifie
 
 /// <summary>Asks for the open multipart uploads of a bucket, by key, then id. Answer: <see cref="UploadList"/>.
 /// </summary>
-public sealed record ListUploads(string Bucket, string Prefix, int Max) : IFilesRequest<UploadList>
+sealed record ListUploads(string Bucket, string Prefix, int Max) : IFilesRequest<UploadList>
 {
     /// <summary>The list starts after this key.</summary>
     internal string KeyMarker { get; init; } = "";
@@ -100,10 +100,10 @@ public sealed record ListUploads(string Bucket, string Prefix, int Max) : IFiles
             : Utf8Order.Instance.Compare(key, KeyMarker) > 0);
 }
 
-public sealed record UploadList(IReadOnlyList<UploadInfo> Items, bool IsTruncated);
+sealed record UploadList(IReadOnlyList<UploadInfo> Items, bool IsTruncated);
 
 /// <summary>An open multipart upload.</summary>
-public sealed record UploadInfo(Bytes32 UploadId, string Key, Instant Begun)
+sealed record UploadInfo(Bytes32 UploadId, string Key, Instant Begun)
 {
     internal IReadOnlyList<KeyValuePair<string, string>> Metadata { get; init; } = [];
 }

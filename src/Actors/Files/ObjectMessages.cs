@@ -20,7 +20,7 @@ interface IForwardableRead;
 /// <param name="BlockCount">Blocks of 1 MiB, the last one of each part shorter; 0 for an empty object.</param>
 /// <param name="PartSizes">Bytes of each part of a multipart object, in order: a part begins a new block. Null for an
 /// object of one piece, and in listings.</param>
-public sealed record ObjectInfo(
+sealed record ObjectInfo(
     string Bucket, string Key, ulong Size, string ETag, string ContentType, Instant Modified,
     IReadOnlyDictionary<string, string> Metadata, Bytes32 FileAddress, uint BlockCount,
     IReadOnlyList<ulong>? PartSizes = null)
@@ -50,7 +50,7 @@ public sealed record ObjectInfo(
 }
 
 /// <summary>Asks for an object's description. Answer: <see cref="ObjectInfo"/>.</summary>
-public sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>, IForwardableRead
+sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>, IForwardableRead
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -63,7 +63,7 @@ public sealed record HeadObject(string Bucket, string Key) : IFilesRequest<Objec
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Key">The object's key.</param>
 /// <param name="Tags">A <see cref="Protocols.Os.TagList"/>; may be empty.</param>
-public sealed record SetTags(string Bucket, string Key, string Tags) : IFilesRequest<TagsSet>
+sealed record SetTags(string Bucket, string Key, string Tags) : IFilesRequest<TagsSet>
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -72,7 +72,7 @@ public sealed record SetTags(string Bucket, string Key, string Tags) : IFilesReq
     public Cause Cause { get; init; } = Cause.Node;
 }
 
-public sealed record TagsSet(string Bucket, string Key)
+sealed record TagsSet(string Bucket, string Key)
 {
     /// <inheritdoc cref="ObjectInfo.Version"/>
     public string? Version { get; init; }
@@ -84,23 +84,23 @@ public sealed record TagsSet(string Bucket, string Key)
 /// <param name="Version">Null for the current object.</param>
 /// <param name="Retention">Null removes the retention.</param>
 /// <param name="Bypasses">The caller bypasses governance-mode retention.</param>
-public sealed record SetRetention(string Bucket, string Key, string? Version, Retention? Retention, bool Bypasses)
+sealed record SetRetention(string Bucket, string Key, string? Version, Retention? Retention, bool Bypasses)
     : IFilesRequest<ObjectInfo>;
 
 /// <summary>Sets or lifts a legal hold, which prevents deletion. Answer: <see cref="ObjectInfo"/>.</summary>
-public sealed record SetLegalHold(string Bucket, string Key, string? Version, bool IsOn) : IFilesRequest<ObjectInfo>;
+sealed record SetLegalHold(string Bucket, string Key, string? Version, bool IsOn) : IFilesRequest<ObjectInfo>;
 
 /// <summary>Reads one block of an object. Answer: <see cref="BlockRead"/>.</summary>
 /// <param name="Info">From <see cref="HeadObject"/>: the version to read, also when the key has a newer one.</param>
 /// <param name="Number">0 to BlockCount - 1.</param>
-public sealed record ReadBlock(ObjectInfo Info, uint Number) : IFilesRequest<BlockRead>, IForwardableRead
+sealed record ReadBlock(ObjectInfo Info, uint Number) : IFilesRequest<BlockRead>, IForwardableRead
 {
     /// <summary>For the first read of a download: how many blocks follow. It fails if one of them is known to be
     /// unreadable, because a later failure can only abort the response.</summary>
     internal int Following { get; init; }
 }
 
-public sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
+sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
 {
     /// <summary>The pooled buffer of a large block. The reader may return it, once, when done.</summary>
     public LentBytes? Lent { get; init; }
@@ -115,7 +115,7 @@ sealed record EncryptedBlock(
 
 /// <summary>Deletes an object (with a delete marker in a versioned bucket), or one version permanently. Answer:
 /// <see cref="ObjectDeleted"/>, even if it did not exist.</summary>
-public sealed record DeleteObject(string Bucket, string Key) : IFilesRequest<ObjectDeleted>
+sealed record DeleteObject(string Bucket, string Key) : IFilesRequest<ObjectDeleted>
 {
     /// <summary>What must be true of the object.</summary>
     public ObjectCondition Condition { get; init; } = ObjectCondition.None;
@@ -130,7 +130,7 @@ public sealed record DeleteObject(string Bucket, string Key) : IFilesRequest<Obj
     public Cause Cause { get; init; } = Cause.Node;
 }
 
-public sealed record ObjectDeleted(string Bucket, string Key)
+sealed record ObjectDeleted(string Bucket, string Key)
 {
     /// <summary>The id of the delete marker that was created or removed, if any.</summary>
     public string? Marker { get; init; }
@@ -142,7 +142,7 @@ public sealed record ObjectDeleted(string Bucket, string Key)
 /// <param name="Delimiter">Keys that have it after the prefix are rolled up; may be empty.</param>
 /// <param name="StartAfter">Only keys (and rolled-up prefixes) after it; may be empty.</param>
 /// <param name="Max">Items and prefixes together, 0 to 1,000.</param>
-public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
+sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
     : IFilesRequest<ObjectPage>, IForwardableRead
 {
     /// <inheritdoc cref="GetStaleness"/>
@@ -150,34 +150,34 @@ public sealed record ListObjects(string Bucket, string Prefix, string Delimiter,
 }
 
 /// <summary>A page of a listing. To go on, ask again with StartAfter = <paramref name="NextStartAfter"/>.</summary>
-public sealed record ObjectPage(
+sealed record ObjectPage(
     IReadOnlyList<ObjectInfo> Items, IReadOnlyList<string> CommonPrefixes, bool IsTruncated, string NextStartAfter);
 
 /// <summary>Lists versions and delete markers: keys as in <see cref="ListObjects"/>, each from its newest version on.
 /// Answer: <see cref="VersionList"/>.</summary>
 /// <param name="Keys">The keys to list.</param>
 /// <param name="AfterVersion">If set, the page starts after this version of the key StartAfter.</param>
-public sealed record ListVersions(ListObjects Keys, string AfterVersion) : IFilesRequest<VersionList>, IForwardableRead;
+sealed record ListVersions(ListObjects Keys, string AfterVersion) : IFilesRequest<VersionList>, IForwardableRead;
 
 /// <summary>To go on, ask again with AfterVersion = <paramref name="NextVersion"/> too.</summary>
-public sealed record VersionList(ObjectPage Page, string NextVersion);
+sealed record VersionList(ObjectPage Page, string NextVersion);
 
 /// <summary>Asks where an object is stored. Answer: <see cref="ObjectStat"/>.</summary>
-public sealed record StatObject(string Bucket, string Key) : IFilesRequest<ObjectStat>
+sealed record StatObject(string Bucket, string Key) : IFilesRequest<ObjectStat>
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
 }
 
 /// <summary>An object's vertices, shards and who holds them.</summary>
-public sealed record ObjectStat(ObjectInfo Info, Bytes32 FileVertex, uint FileShardId, IReadOnlyList<BlockStat> Blocks);
+sealed record ObjectStat(ObjectInfo Info, Bytes32 FileVertex, uint FileShardId, IReadOnlyList<BlockStat> Blocks);
 
 /// <param name="Number">The block's index in the object.</param>
 /// <param name="Address">Data address of the Block vertex.</param>
 /// <param name="Size">Bytes of plaintext.</param>
 /// <param name="ShardId">The shard of the vertex.</param>
 /// <param name="Holders">Consensus addresses of the members known to hold the vertex and its bytes.</param>
-public sealed record BlockStat(
+sealed record BlockStat(
     uint Number, Bytes32 Address, uint Size, uint ShardId, IReadOnlyList<Bytes32> Holders)
 {
     internal Protocols.Admin.BlockStripeView? Stripe { get; init; }

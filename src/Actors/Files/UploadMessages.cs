@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Os;
 /// <see cref="BeginPart"/> per part, and <see cref="CompleteMultipart"/> at the end. Such an upload stands until it is
 /// completed or aborted, also over restarts of the node.</param>
 /// <remarks>Handled by <see cref="FilesManager.Begin"/>.</remarks>
-public sealed record BeginUpload(
+sealed record BeginUpload(
     string Bucket, string Key, string ContentType, IReadOnlyDictionary<string, string> Metadata,
     bool Multipart = false) : IFilesRequest<UploadBegun>
 {
@@ -33,7 +33,7 @@ public sealed record BeginUpload(
     internal string? Owner { get; init; }
 }
 
-public sealed record UploadBegun(Bytes32 UploadId);
+sealed record UploadBegun(Bytes32 UploadId);
 
 /// <summary>Stores one block of an upload. Answer: <see cref="BlockStored"/> once a majority of the replicas holds it
 /// durably. At most <see cref="FilesLimits.BlocksInFlightMax"/> unanswered ones per upload; more are Busy.</summary>
@@ -42,7 +42,7 @@ public sealed record UploadBegun(Bytes32 UploadId);
 /// <param name="Plaintext">1 to 1,048,576 bytes; only the last block of an object may be shorter than 1 MiB. The
 /// buffer must stay unchanged until the answer.</param>
 /// <remarks>Handled by <see cref="Files.UploadActor.Store(StoreBlock)"/>.</remarks>
-public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<byte> Plaintext)
+sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<byte> Plaintext)
     : IFilesRequest<BlockStored>
 {
     /// <summary>The pooled buffer that starts with Plaintext, if the block may be encrypted in place. Null leaves the
@@ -57,13 +57,13 @@ public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<by
     internal bool IsRepeated { get; init; }
 }
 
-public sealed record BlockStored(uint Number);
+sealed record BlockStored(uint Number);
 
 /// <summary>A keep-alive, so that a slow sender's upload is not dropped as idle. Answer:
 /// <see cref="UploadKept"/>.</summary>
-public sealed record KeepUpload(Bytes32 UploadId) : IFilesRequest<UploadKept>;
+sealed record KeepUpload(Bytes32 UploadId) : IFilesRequest<UploadKept>;
 
-public sealed record UploadKept(Bytes32 UploadId);
+sealed record UploadKept(Bytes32 UploadId);
 
 /// <summary>Makes the object visible. All its blocks must have been answered before. Answer: <see cref="ObjectStored"/>
 /// after a majority has journalled the file, its hyperedge and the name; the same again when the answer was lost and
@@ -72,21 +72,21 @@ public sealed record UploadKept(Bytes32 UploadId);
 /// <param name="Md5">16 bytes: MD5 of the whole plaintext, the object's ETag.</param>
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
 /// <remarks>Handled by <see cref="Files.UploadActor.Complete"/>.</remarks>
-public sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size) : IFilesRequest<ObjectStored>
+sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size) : IFilesRequest<ObjectStored>
 {
     /// <summary>System metadata known only at completion. It replaces earlier entries of the same names.</summary>
     public IReadOnlyDictionary<string, string> Notes { get; init; } = FilesLimits.NoNotes;
 }
 
-public sealed record ObjectStored(ObjectInfo Info);
+sealed record ObjectStored(ObjectInfo Info);
 
 /// <summary>Aborts an upload. Answer: <see cref="UploadAborted"/>.</summary>
-public sealed record AbortUpload(Bytes32 UploadId) : IFilesRequest<UploadAborted>;
+sealed record AbortUpload(Bytes32 UploadId) : IFilesRequest<UploadAborted>;
 
-public sealed record UploadAborted(Bytes32 UploadId);
+sealed record UploadAborted(Bytes32 UploadId);
 
 /// <summary>The object store's limits that gateways need to know.</summary>
-public static class FilesLimits
+static class FilesLimits
 {
     /// <summary>Plaintext bytes of a block: 1 MiB. Every block but the last of an object has exactly this size.
     /// </summary>

@@ -5,7 +5,7 @@ namespace QuilActors.Actors.Inspection;
 
 /// <summary>The <c>quil.actor</c> metrics of an actor system. Timings sample one message in 64; depths are computed
 /// when read.</summary>
-public sealed class ActorMeters : IDisposable
+sealed class ActorMeters : IDisposable
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "quil.actor";

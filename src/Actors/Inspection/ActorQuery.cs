@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>Which actors of a tree to list, and in which order.</summary>
-public sealed record ActorQuery
+sealed record ActorQuery
 {
     /// <summary>The maximum page size.</summary>
     public const int LimitMax = 1000;
@@ -23,7 +23,7 @@ public sealed record ActorQuery
 }
 
 /// <summary>The order of a list of actors.</summary>
-public enum ActorOrder
+enum ActorOrder
 {
     /// <summary>Depth-first, with siblings in creation order.</summary>
     Tree,

@@ -39,7 +39,7 @@ sealed class ActorTraces(ActorSystem system)
 }
 
 /// <summary>Which messages of an actor a trace shows.</summary>
-public enum TraceDirection
+enum TraceDirection
 {
     /// <summary>Those it handles.</summary>
     In,
@@ -52,7 +52,7 @@ public enum TraceDirection
 }
 
 /// <summary>Traces one actor's messages, across restarts, until disposed.</summary>
-public sealed class ActorTrace : IDisposable
+sealed class ActorTrace : IDisposable
 {
     readonly ActorTraces _all;
     readonly IActorRef _actor;

@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>An actor that exposes its state for inspection.</summary>
-public interface IInspectable
+interface IInspectable
 {
     /// <summary>Returns named values, which <see cref="StateText"/> formats. Runs on the actor's thread, and must be
     /// fast and free of side effects.</summary>

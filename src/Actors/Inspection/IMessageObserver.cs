@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>Sees every user message just before its actor does. Called in the actor's turn: must be short.</summary>
-public interface IMessageObserver
+interface IMessageObserver
 {
     /// <summary>The actor is about to handle the message.</summary>
     /// <param name="receiver">The receiving actor.</param>

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>A message whose content counts in a simulation's trace hash, not only its type.</summary>
-public interface ITraceHash
+interface ITraceHash
 {
     /// <summary>Writes the identifying content. Equal content must give equal bytes on every machine.</summary>
     void WriteTrace(IBufferWriter<byte> to);

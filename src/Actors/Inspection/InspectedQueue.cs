@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Inspection;
 
 /// <summary>The instrumented mailbox of every actor in a node. It counts, times and traces messages, and runs
 /// inspection requests on the actor's thread without delivering them.</summary>
-public sealed class InspectedMailbox(Settings settings, Config config)
+sealed class InspectedMailbox(Settings settings, Config config)
     : MailboxType(settings, config), IProducesMessageQueue<InspectedQueue>
 {
     /// <inheritdoc />
@@ -21,7 +21,7 @@ public sealed class InspectedMailbox(Settings settings, Config config)
 }
 
 /// <summary>An actor's message queue and statistics. Counters are read without synchronisation.</summary>
-public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics,
+sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics,
     IUnboundedMessageQueueSemantics
 {
     readonly ConcurrentQueue<Envelope> _queue = new();

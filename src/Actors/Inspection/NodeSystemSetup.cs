@@ -4,7 +4,7 @@ using QuilActors.Actors.Inspection;
 namespace QuilActors.Actors.Systems;
 
 /// <summary>The injected dependencies of a node's actor system, other than its stores.</summary>
-public sealed class NodeSystemSetup : Setup
+sealed class NodeSystemSetup : Setup
 {
     /// <summary>Randomness for choices and jitter; null uses the operating system's.</summary>
     public IRandomSource? Random { get; init; }

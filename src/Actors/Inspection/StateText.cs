@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Inspection;
 
 /// <summary>Values as inspection shows them: one short line, no secret. A type or property marked
 /// <see cref="SecretAttribute"/> is <c>&lt;redacted&gt;</c>, raw bytes are only counted.</summary>
-public static class StateText
+static class StateText
 {
     /// <summary>Characters of one value; what is longer ends in three dots.</summary>
     public const int CharsMax = 400;

@@ -13,7 +13,7 @@ namespace QuilActors.Actors.Ledger;
 
 /// <summary>The earnings audit: accounts for every unit that frames paid, using only the journals of the ledger and the
 /// scores. The node may be running or stopped.</summary>
-public sealed class EarningsDesk
+sealed class EarningsDesk
 {
     /// <summary>Frames that are held at a time.</summary>
     const ulong FramesAtOnce = 1_024;

@@ -13,7 +13,7 @@ namespace QuilActors.Actors.Ledger;
 
 /// <summary>/user/wallet: hosts an <see cref="OrderBook"/>. It signs requests for the node's own coins and tracks each
 /// order until it is final. A request is journaled before it is submitted.</summary>
-public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
+sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
 {
     const ulong ResendFrames = 16;
 

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Vdf;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>The verification worker: verifies VDF proofs for the leading machine.</summary>
-public sealed class CheckServant : ReceiveActor
+sealed class CheckServant : ReceiveActor
 {
     /// <summary>The actor name on every machine.</summary>
     public const string Name = "verifier";

@@ -9,7 +9,7 @@ namespace QuilActors.Actors.Machines;
 
 /// <summary>Serializes the only Distributed Data value, the Cluster Sharding coordinator's allocation. It replaces
 /// Akka.NET's serializer, which would load the value's type by a name from the wire.</summary>
-public sealed class HomesSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+sealed class HomesSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     const string Name = "homes";
 

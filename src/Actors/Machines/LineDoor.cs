@@ -4,7 +4,7 @@ using QuilActors.Actors.Systems;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>To the local <see cref="LineDoor"/>: open a channel and ask another machine to run a shard.</summary>
-public sealed record OpenLine(Address Machine, ShardWanted Wanted, LineEvents Events);
+sealed record OpenLine(Address Machine, ShardWanted Wanted, LineEvents Events);
 
 /// <summary>To the local <see cref="LineDoor"/>: hand a shard back. The leading machine closes the channel once the
 /// shard's writes have finished. The listener then replies with this same message.</summary>
@@ -12,7 +12,7 @@ sealed record ReturnShard(uint Shard);
 
 /// <summary>The shard channel listener: opens and accepts a machine's channels. A failed channel is stopped, which
 /// restarts its shard.</summary>
-public sealed class LineDoor : ReceiveActor
+sealed class LineDoor : ReceiveActor
 {
     /// <summary>The actor name on every machine.</summary>
     public const string Name = "shards";

@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Machines;
 /// <param name="Shard">Its number.</param>
 /// <param name="Epoch">The epoch of the requester's node lease.</param>
 /// <param name="Words">The requester's shard RPC protocol version.</param>
-public sealed record ShardWanted(uint Shard, long Epoch, ulong Words) : IMachineMessage, ICanonical<ShardWanted>
+sealed record ShardWanted(uint Shard, long Epoch, ulong Words) : IMachineMessage, ICanonical<ShardWanted>
 {
     public void Write(CanonicalWriter writer)
     {
@@ -21,7 +21,7 @@ public sealed record ShardWanted(uint Shard, long Epoch, ulong Words) : IMachine
 }
 
 /// <summary>The machine has the shard's lease.</summary>
-public sealed record ShardTaken(long Epoch) : IMachineMessage, ICanonical<ShardTaken>
+sealed record ShardTaken(long Epoch) : IMachineMessage, ICanonical<ShardTaken>
 {
     public void Write(CanonicalWriter writer) => writer.I64(Epoch);
 
@@ -29,7 +29,7 @@ public sealed record ShardTaken(long Epoch) : IMachineMessage, ICanonical<ShardT
 }
 
 /// <summary>Asks the leading machine to move the shard off the sender.</summary>
-public sealed record ShardMoves : IMachineMessage, ICanonical<ShardMoves>
+sealed record ShardMoves : IMachineMessage, ICanonical<ShardMoves>
 {
     public void Write(CanonicalWriter writer)
     {
@@ -39,7 +39,7 @@ public sealed record ShardMoves : IMachineMessage, ICanonical<ShardMoves>
 }
 
 /// <summary>The other end has closed or refused the channel.</summary>
-public sealed record LineClosed : IMachineMessage, ICanonical<LineClosed>
+sealed record LineClosed : IMachineMessage, ICanonical<LineClosed>
 {
     public void Write(CanonicalWriter writer)
     {
@@ -52,7 +52,7 @@ public sealed record LineClosed : IMachineMessage, ICanonical<LineClosed>
 /// <param name="Number">The sequence number, from 1 and without gaps.</param>
 /// <param name="IsLast">Whether this fragment completes a message.</param>
 /// <param name="Bytes">The payload.</param>
-public sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> Bytes)
+sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> Bytes)
     : IMachineMessage, ICanonical<LinePart>
 {
     /// <summary>Akka.NET drops messages of more than 128,000 bytes, and heartbeats wait behind large ones.</summary>
@@ -70,13 +70,13 @@ public sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> By
 }
 
 /// <summary>A complete message that was received from, or is to be sent on, a shard channel.</summary>
-public sealed record LineWord(ReadOnlyMemory<byte> Bytes);
+sealed record LineWord(ReadOnlyMemory<byte> Bytes);
 
 /// <summary>Sets the actor that receives a channel's messages, including those buffered so far.</summary>
-public sealed record LineOwner(IActorRef Owner);
+sealed record LineOwner(IActorRef Owner);
 
 /// <summary>Closes a shard channel.</summary>
-public sealed record CloseLine;
+sealed record CloseLine;
 
 /// <summary>To the owner: the channel is closed, and the last messages may have been lost.</summary>
-public sealed record LineEnded;
+sealed record LineEnded;

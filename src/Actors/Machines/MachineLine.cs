@@ -4,7 +4,7 @@ using Akka.Remote;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>The lifecycle callbacks of a shard channel.</summary>
-public sealed record LineEvents
+sealed record LineEvents
 {
     /// <summary>Receives the local end when it starts.</summary>
     public Action<IActorRef> Begun { get; init; } = static _ => { };
@@ -21,7 +21,7 @@ public sealed record LineEvents
 
 /// <summary>One end of a shard channel between two machines. Messages arrive complete and in order, or both ends close.
 /// Akka.Remote alone may silently lose messages when a connection breaks.</summary>
-public sealed class MachineLine : ReceiveActor, IWithTimers
+sealed class MachineLine : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan BeatEvery = TimeSpan.FromSeconds(1);
 

@@ -5,10 +5,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>Marks a message between machines. Each type must be declared in <see cref="MachineSerializer"/>.</summary>
-public interface IMachineMessage;
+interface IMachineMessage;
 
 /// <summary>A machine's status, sent to the others every second and when it changes.</summary>
-public sealed record MachineReport(Machine Machine) : IMachineMessage, ICanonical<MachineReport>
+sealed record MachineReport(Machine Machine) : IMachineMessage, ICanonical<MachineReport>
 {
     public void Write(CanonicalWriter writer) => Machine.Write(writer);
 
@@ -16,7 +16,7 @@ public sealed record MachineReport(Machine Machine) : IMachineMessage, ICanonica
 }
 
 /// <summary>Asks a machine to shut down gracefully, after handing the node over.</summary>
-public sealed record LeaveMachines : IMachineMessage, ICanonical<LeaveMachines>
+sealed record LeaveMachines : IMachineMessage, ICanonical<LeaveMachines>
 {
     public void Write(CanonicalWriter writer)
     {

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Machines;
 
 /// <summary>Serializes messages between machines in their canonical encoding, each with a short manifest. It is bound
 /// to all types that Akka.NET does not bind itself, so an undeclared message fails at the sender.</summary>
-public sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     static readonly Kind[] _kinds =
     [

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Machines;
 
 /// <summary>Configures the Akka.Cluster actor system that connects a node's machines. It is separate from the node's
 /// own actor system, which runs only on the leader.</summary>
-public static class MachineSystem
+static class MachineSystem
 {
     /// <summary>The actor system name, which must match on all machines.</summary>
     public const string Name = "quil";

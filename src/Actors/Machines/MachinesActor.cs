@@ -6,7 +6,7 @@ using QuilActors.Protocols.Machines;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>The callbacks of <see cref="MachinesActor"/>.</summary>
-public sealed record MachinePorts
+sealed record MachinePorts
 {
     /// <summary>This machine as it is now.</summary>
     public required Func<Machine> Self { get; init; }
@@ -19,7 +19,7 @@ public sealed record MachinePorts
 }
 
 /// <summary>Exchanges status reports with the other machines and publishes the <see cref="ClusterState"/>.</summary>
-public sealed class MachinesActor : ReceiveActor, IWithTimers
+sealed class MachinesActor : ReceiveActor, IWithTimers
 {
     /// <summary>The actor name on every machine.</summary>
     public const string Name = "machines";
@@ -142,7 +142,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
 }
 
 /// <summary>Asks the named machine to shut down gracefully.</summary>
-public sealed record AskToLeave(string Machine);
+sealed record AskToLeave(string Machine);
 
 /// <summary>Downs the named machine, whether or not it is reachable.</summary>
-public sealed record Drop(string Machine);
+sealed record Drop(string Machine);

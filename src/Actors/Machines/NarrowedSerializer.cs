@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Machines;
 /// messages it would load a type, or an embedded exception's type, by a name from the wire.</summary>
 /// <param name="system">The actor system.</param>
 /// <param name="inner">The wrapped serializer, which defines the wire format.</param>
-public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer inner)
+abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer inner)
     : SerializerWithStringManifest(system)
 {
     public override int Identifier => inner.Identifier;
@@ -34,7 +34,7 @@ public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer 
 }
 
 /// <summary>Allows only the death watch system messages.</summary>
-public sealed class OnlyWatches(ExtendedActorSystem system)
+sealed class OnlyWatches(ExtendedActorSystem system)
     : NarrowedSerializer(system, new SystemMessageSerializer(system))
 {
     static readonly FrozenDictionary<string, Type> _known =
@@ -46,7 +46,7 @@ public sealed class OnlyWatches(ExtendedActorSystem system)
 }
 
 /// <summary>Allows only actor selection messages, which need no manifest.</summary>
-public sealed class OnlySelections(ExtendedActorSystem system)
+sealed class OnlySelections(ExtendedActorSystem system)
     : NarrowedSerializer(system, new MessageContainerSerializer(system))
 {
     protected override object? Read(Serializer serializer, byte[] bytes, string manifest)
@@ -54,7 +54,7 @@ public sealed class OnlySelections(ExtendedActorSystem system)
 }
 
 /// <summary>Allows Akka.NET's miscellaneous messages except <see cref="Status.Failure"/>.</summary>
-public sealed class NoFailures(ExtendedActorSystem system)
+sealed class NoFailures(ExtendedActorSystem system)
     : NarrowedSerializer(system, new MiscMessageSerializer(system))
 {
     static readonly Status.Failure _failure = new(null);

@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Machines;
 
 /// <summary>A remote proof job: runs one VDF proof on another machine and reports to its owner like a local prover. The
 /// owner may be in another actor system of this process.</summary>
-public sealed class ProofErrand : ReceiveActor
+sealed class ProofErrand : ReceiveActor
 {
     readonly ActorSelection _servant;
     readonly StartVdf _start;

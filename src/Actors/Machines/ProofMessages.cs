@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Machines;
 
 /// <summary>Asks another machine for a VDF proof. Progress and the result go to the sender.</summary>
-public sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, string Profile)
+sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, string Profile)
     : IMachineMessage, ICanonical<ProofWanted>
 {
     internal const int ChallengeMax = 4_096;
@@ -24,7 +24,7 @@ public sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, ui
 }
 
 /// <summary>A control command for a remote VDF run.</summary>
-public enum ProofOrder : byte
+enum ProofOrder : byte
 {
     Pause,
     Resume,
@@ -32,7 +32,7 @@ public enum ProofOrder : byte
 }
 
 /// <summary>Pauses, resumes or cancels a remote VDF run.</summary>
-public sealed record ProofSteered(ulong RunId, ProofOrder Order) : IMachineMessage, ICanonical<ProofSteered>
+sealed record ProofSteered(ulong RunId, ProofOrder Order) : IMachineMessage, ICanonical<ProofSteered>
 {
     public void Write(CanonicalWriter writer)
     {
@@ -44,7 +44,7 @@ public sealed record ProofSteered(ulong RunId, ProofOrder Order) : IMachineMessa
 }
 
 /// <summary>The progress of a remote VDF run.</summary>
-public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint PerSecond, VdfStage Stage, bool IsPaused)
+sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint PerSecond, VdfStage Stage, bool IsPaused)
     : IMachineMessage, ICanonical<ProofGoesOn>
 {
     public void Write(CanonicalWriter writer)
@@ -62,7 +62,7 @@ public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint Pe
 }
 
 /// <summary>The result of a remote VDF run. The proof is empty if it failed.</summary>
-public sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMachineMessage, ICanonical<ProofEnded>
+sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMachineMessage, ICanonical<ProofEnded>
 {
     internal const int ProofMax = 16_384;
 
@@ -76,7 +76,7 @@ public sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMach
 }
 
 /// <summary>Asks another machine to check a proof. Answer: <see cref="CheckEnded"/>.</summary>
-public sealed record CheckWanted(
+sealed record CheckWanted(
     ReadOnlyMemory<byte> Challenge, uint Difficulty, ReadOnlyMemory<byte> Proof, string Profile)
     : IMachineMessage, ICanonical<CheckWanted>
 {
@@ -94,7 +94,7 @@ public sealed record CheckWanted(
 }
 
 /// <param name="IsValid">Also false if the worker could not verify the proof.</param>
-public sealed record CheckEnded(bool IsValid) : IMachineMessage, ICanonical<CheckEnded>
+sealed record CheckEnded(bool IsValid) : IMachineMessage, ICanonical<CheckEnded>
 {
     public void Write(CanonicalWriter writer) => writer.Flag(IsValid);
 

@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Machines;
 
 /// <summary>The proof worker: computes VDF proofs for the leading machine, with one pooled prover per run. A run that
 /// stays paused is eventually cancelled.</summary>
-public sealed class ProofServant : ReceiveActor, IWithTimers
+sealed class ProofServant : ReceiveActor, IWithTimers
 {
     /// <summary>The actor name on every machine.</summary>
     public const string Name = "prover";

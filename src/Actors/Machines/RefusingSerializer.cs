@@ -9,7 +9,7 @@ namespace QuilActors.Actors.Machines;
 /// serializer it receives the name as text, so no type is resolved before it refuses.</summary>
 /// <param name="system">The actor system.</param>
 /// <param name="identifier">The identifier of the disabled serializer.</param>
-public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier)
+abstract class RefusingSerializer(ExtendedActorSystem system, int identifier)
     : SerializerWithStringManifest(system)
 {
     public override int Identifier => identifier;
@@ -27,7 +27,7 @@ public abstract class RefusingSerializer(ExtendedActorSystem system, int identif
 }
 
 /// <summary>Disables the JSON serializer.</summary>
-public sealed class NoJson(ExtendedActorSystem system) : RefusingSerializer(system, 1)
+sealed class NoJson(ExtendedActorSystem system) : RefusingSerializer(system, 1)
 {
     /// <summary>Needed because Akka.NET passes settings to the JSON serializer.</summary>
     public NoJson(ExtendedActorSystem system, Config settings)
@@ -36,13 +36,13 @@ public sealed class NoJson(ExtendedActorSystem system) : RefusingSerializer(syst
 }
 
 /// <summary>Disables the generic protobuf serializer.</summary>
-public sealed class NoProtobuf(ExtendedActorSystem system) : RefusingSerializer(system, 2);
+sealed class NoProtobuf(ExtendedActorSystem system) : RefusingSerializer(system, 2);
 
 /// <summary>Disables remote deployment of actors.</summary>
-public sealed class NoRemoteActors(ExtendedActorSystem system) : RefusingSerializer(system, 3);
+sealed class NoRemoteActors(ExtendedActorSystem system) : RefusingSerializer(system, 3);
 
 /// <summary>Disables the byte array serializer; bulk data uses the stream port.</summary>
-public sealed class NoBytes(ExtendedActorSystem system) : RefusingSerializer(system, 4);
+sealed class NoBytes(ExtendedActorSystem system) : RefusingSerializer(system, 4);
 
 /// <summary>Disables Akka.NET's reliable delivery.</summary>
-public sealed class NoDeliveries(ExtendedActorSystem system) : RefusingSerializer(system, 36);
+sealed class NoDeliveries(ExtendedActorSystem system) : RefusingSerializer(system, 36);

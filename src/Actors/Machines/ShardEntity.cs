@@ -37,7 +37,7 @@ sealed class ShardEntity : ReceiveActor
 }
 
 /// <summary>Asks which machine a shard is allocated to, allocating it if necessary.</summary>
-public sealed record FindHome(uint Shard) : IMachineMessage, ICanonical<FindHome>
+sealed record FindHome(uint Shard) : IMachineMessage, ICanonical<FindHome>
 {
     public void Write(CanonicalWriter writer) => writer.U32(Shard);
 
@@ -46,7 +46,7 @@ public sealed record FindHome(uint Shard) : IMachineMessage, ICanonical<FindHome
 
 /// <summary>The answer to <see cref="FindHome"/>.</summary>
 /// <param name="Address">See <see cref="Machine.Address"/>.</param>
-public sealed record HomeFound(string Address) : IMachineMessage, ICanonical<HomeFound>
+sealed record HomeFound(string Address) : IMachineMessage, ICanonical<HomeFound>
 {
     public void Write(CanonicalWriter writer) => writer.Text(Address);
 

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Machines;
 /// <summary>Shard allocation through Cluster Sharding: a region on a machine with the <see cref="Role"/>, otherwise a
 /// proxy. A shard's home is the machine that it is allocated to. Starts on first use. Thread-safe.</summary>
 /// <param name="system">See <see cref="MachineSystem"/>.</param>
-public sealed class ShardHomes(ActorSystem system)
+sealed class ShardHomes(ActorSystem system)
 {
     /// <summary>The cluster role of machines that run shards: workers with access to the node's database.</summary>
     public const string Role = "shards";

@@ -9,11 +9,11 @@ namespace QuilActors.Actors.Machines;
 /// <param name="start">The run.</param>
 /// <param name="owner">Receives progress and the result.</param>
 /// <returns>The actor that controls the run; null if there is no worker.</returns>
-public delegate IActorRef? BeginElsewhere(StartVdf start, IActorRef owner);
+delegate IActorRef? BeginElsewhere(StartVdf start, IActorRef owner);
 
 /// <summary>A prover that delegates to workers, with hedging: if a worker is briefly silent, the local prover starts
 /// too and the first proof wins. Long runs stay local, where they can resume after a crash.</summary>
-public sealed class SharedProver : ReceiveActor, IWithTimers, IInspectable
+sealed class SharedProver : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>One slot of a local network. A prover reports progress four times as often.</summary>
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1);

@@ -11,7 +11,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Net;
 
 /// <summary>On the event stream, every few seconds: how this node's clock compares with the other members'.</summary>
-public sealed record ClockCompared(ClockVerdict Verdict);
+sealed record ClockCompared(ClockVerdict Verdict);
 
 /// <summary>On the event stream: <see cref="Clock.Now"/> has stepped by more than the tolerance.</summary>
 sealed record TimeStepped;

@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Net;
 
 /// <summary>Whether a node takes part in finding peers.</summary>
-public enum DiscoveryMode
+enum DiscoveryMode
 {
     Off,
 
@@ -13,7 +13,7 @@ public enum DiscoveryMode
 }
 
 /// <summary>How a node finds peers by Kademlia.</summary>
-public sealed record DiscoverySettings
+sealed record DiscoverySettings
 {
     public DiscoveryMode Mode { get; init; }
 

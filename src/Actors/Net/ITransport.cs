@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Net;
 /// <summary>Authenticated, multiplexed connections to other nodes, implemented over TCP with Noise and yamux (Host/Net)
 /// and by a simulated network (TestKit). No call blocks. Events are raised on any thread, one at a time per
 /// connection.</summary>
-public interface ITransport : IAsyncDisposable
+interface ITransport : IAsyncDisposable
 {
     /// <summary>Null if blocks take streams like all other requests.</summary>
     internal IBlockTransport? Blocks => null;
@@ -37,7 +37,7 @@ public interface ITransport : IAsyncDisposable
 }
 
 /// <summary>Callbacks from a transport to the node.</summary>
-public interface ITransportEvents
+interface ITransportEvents
 {
     /// <summary>A connection is up and waits for <see cref="IPeerConnection.Start"/>; the attempt is null for inbound
     /// ones.</summary>
@@ -52,7 +52,7 @@ public interface ITransportEvents
 }
 
 /// <summary>One connection to an authenticated peer. All members may be called from any thread.</summary>
-public interface IPeerConnection
+interface IPeerConnection
 {
     /// <summary>Increases within one transport, so a lower id means an older connection.</summary>
     long Id { get; }
@@ -88,7 +88,7 @@ public interface IPeerConnection
 }
 
 /// <summary>Callbacks from a connection to its owner.</summary>
-public interface IPeerConnectionEvents
+interface IPeerConnectionEvents
 {
     /// <summary>Whether inbound streams of this protocol are taken.</summary>
     bool Speaks(string protocolId);
@@ -101,7 +101,7 @@ public interface IPeerConnectionEvents
 }
 
 /// <summary>The writing side of a stream. All members may be called from any thread.</summary>
-public interface IPeerStream
+interface IPeerStream
 {
     /// <summary>Queued bytes whose buffers are still in use.</summary>
     int UnsentBytes => 0;

@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Net;
 
 /// <summary>Bounds of the peer network. Units are in the names.</summary>
-public static class NetLimits
+static class NetLimits
 {
     /// <summary>Longest request or response.</summary>
     public const int MessageBytesMax = 8 << 20;

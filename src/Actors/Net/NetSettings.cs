@@ -3,7 +3,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Actors.Net;
 
 /// <summary>The settings of the peer network.</summary>
-public sealed record NetSettings
+sealed record NetSettings
 {
     /// <summary>Where to listen; loopback and a free port unless set.</summary>
     public IReadOnlyList<Multiaddr> Listen { get; init; } = [new Multiaddr(HostKind.Ip4, "127.0.0.1", 0)];

@@ -5,11 +5,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Net;
 
 /// <summary>On the event stream: the first connection to a peer is up.</summary>
-public sealed record PeerConnected(PeerId Peer);
+sealed record PeerConnected(PeerId Peer);
 
 /// <summary>On the event stream: the last connection to a peer is gone. No <see cref="PeerList"/> that comes later has
 /// it, until it connects again.</summary>
-public sealed record PeerDisconnected(PeerId Peer);
+sealed record PeerDisconnected(PeerId Peer);
 
 /// <summary>On the event stream: new streams to a peer go over another connection now, although the peer was never
 /// disconnected. That happens when it restarts before its old connection has timed out.</summary>
@@ -17,29 +17,29 @@ sealed record PeerReconnected(PeerId Peer);
 
 /// <summary>On the event stream: nothing comes from a connected peer, not even the answer to a ping. Its connection
 /// times out much later.</summary>
-public sealed record PeerSilent(PeerId Peer);
+sealed record PeerSilent(PeerId Peer);
 
 /// <summary>On the event stream: an unresponsive peer responds again.</summary>
-public sealed record PeerHeard(PeerId Peer);
+sealed record PeerHeard(PeerId Peer);
 
 /// <summary>On the event stream: identify, or an identify push, reported the peer's protocols.</summary>
-public sealed record PeerIdentified(PeerId Peer, string Agent, IReadOnlyList<string> Protocols);
+sealed record PeerIdentified(PeerId Peer, string Agent, IReadOnlyList<string> Protocols);
 
 /// <summary>On the event stream: our listener is bound; the port is the real one, with our /p2p/ id.</summary>
-public sealed record Listening(Multiaddr Address);
+sealed record Listening(Multiaddr Address);
 
 /// <summary>On the event stream: a listener cannot be bound; it is tried again. The message is one line.</summary>
-public sealed record ListenFailed(Multiaddr Address, bool PortInUse, string Message);
+sealed record ListenFailed(Multiaddr Address, bool PortInUse, string Message);
 
 /// <summary>Who opened the oldest connection.</summary>
-public enum PeerDirection
+enum PeerDirection
 {
     Inbound,
     Outbound,
 }
 
 /// <summary>How we came to know of a peer.</summary>
-public enum PeerSource
+enum PeerSource
 {
     /// <summary>It dialled us, and we had not dialled it.</summary>
     Inbound,
@@ -61,7 +61,7 @@ public enum PeerSource
 /// <param name="Addresses">The address of the oldest connection, then those from identify.</param>
 /// <param name="Agent">Empty until identified.</param>
 /// <param name="RoundTrip">Of the last ping; null until one came back.</param>
-public sealed record PeerInfo(
+sealed record PeerInfo(
     PeerId Id,
     IReadOnlyList<Multiaddr> Addresses,
     PeerDirection Direction,
@@ -87,10 +87,10 @@ public sealed record PeerInfo(
 }
 
 /// <summary>Ask /user/net: answered with <see cref="PeerList"/>.</summary>
-public sealed record GetPeers;
+sealed record GetPeers;
 
 /// <summary>All connected peers, ordered by id; with our own id and bound addresses.</summary>
-public sealed record PeerList(IReadOnlyList<PeerInfo> Items)
+sealed record PeerList(IReadOnlyList<PeerInfo> Items)
 {
     public PeerId Self { get; init; }
 
@@ -107,11 +107,11 @@ public sealed record PeerList(IReadOnlyList<PeerInfo> Items)
 }
 
 /// <summary>To /user/net: dial this address now and keep the peer connected, like a bootstrap peer.</summary>
-public sealed record ConnectTo(Multiaddr Address);
+sealed record ConnectTo(Multiaddr Address);
 
 /// <summary>To /user/net: dial an advertised peer once, with no redial after a failure or disconnect. Its addresses are
 /// tried in parallel and the first to answer wins. Sender gets <see cref="DialEnded"/>.</summary>
-public sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Source)
+sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Source)
 {
     public DialOnce(Multiaddr address, PeerSource source)
         : this([address], source)
@@ -125,7 +125,7 @@ public sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Sou
 /// <summary>Answers <see cref="DialOnce"/>.</summary>
 /// <param name="Address">The first address of the request.</param>
 /// <param name="Fault">Null when the peer is connected now.</param>
-public sealed record DialEnded(Multiaddr Address, string? Fault) : IDeadLetterSuppression;
+sealed record DialEnded(Multiaddr Address, string? Fault) : IDeadLetterSuppression;
 
 /// <summary>To /user/net: close all connections to a peer; it is dialled again only if it is a kept address.</summary>
-public sealed record DisconnectFrom(PeerId Peer, string Reason);
+sealed record DisconnectFrom(PeerId Peer, string Reason);

@@ -10,7 +10,7 @@ namespace QuilActors.Actors.Net;
 /// <see cref="RegisterProtocol"/>, <see cref="RegisterChannelHandler"/>, <see cref="SendRequest"/>,
 /// <see cref="OpenChannel"/>, <see cref="SendFrame"/>, <see cref="CloseChannel"/>, <see cref="ConnectTo"/>,
 /// <see cref="DisconnectFrom"/> and <see cref="GetPeers"/>.</summary>
-public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
+sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 {
     readonly NetState _state;
     readonly Dictionary<PeerId, SessionUp> _sessions = [];

@@ -10,7 +10,7 @@ namespace QuilActors.Actors.Net;
 /// <param name="RequestBytesMax">A longer request is reset before it is read; at most
 /// <see cref="NetLimits.MessageBytesMax"/>.</param>
 /// <param name="ResponseBytesMax">A longer response is a bug in the handler, and resets the stream.</param>
-public sealed record RegisterProtocol(
+sealed record RegisterProtocol(
     string ProtocolId, IActorRef Handler, int RequestBytesMax, int ResponseBytesMax)
 {
     /// <summary>Whether <see cref="Visitors"/> may send these requests too.</summary>
@@ -24,7 +24,7 @@ public sealed record RegisterProtocol(
 /// <summary>To /user/net: one request on a stream of its own over the oldest connection. Sender gets
 /// <see cref="ResponseReceived"/> or <see cref="RequestFailed"/>, always one of them and at latest at the deadline.
 /// </summary>
-public sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<byte> Payload, TimeSpan Deadline)
+sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<byte> Payload, TimeSpan Deadline)
 {
     /// <summary>Follows <see cref="Payload"/> in the same message, so a large body need not be copied.</summary>
     public ReadOnlyMemory<byte> Rest { get; init; }
@@ -36,17 +36,17 @@ public sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<by
 }
 
 /// <summary>The peer's whole answer to a <see cref="SendRequest"/>.</summary>
-public sealed record ResponseReceived(PeerId From, ReadOnlyMemory<byte> Payload)
+sealed record ResponseReceived(PeerId From, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The pooled buffer of a block-sized payload. The receiver may return it once, when done.</summary>
     internal LentBytes? Lent { get; init; }
 }
 
 /// <summary>A request failed: not connected, unknown protocol, refused, too long, timed out or reset.</summary>
-public sealed record RequestFailed(PeerId To, string Reason);
+sealed record RequestFailed(PeerId To, string Reason);
 
 /// <summary>To the handler of a protocol: a peer's whole request. Answer Sender.</summary>
-public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMemory<byte> Payload)
+sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The pooled buffer of a block-sized payload. The handler may return it once, when done.</summary>
     public LentBytes? Lent { get; init; }
@@ -57,11 +57,11 @@ public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMem
 
 /// <summary>The answer to a <see cref="RequestReceived"/>, told to its Sender. After
 /// <see cref="NetLimits.ResponseDeadline"/> it is too late: the stream is reset.</summary>
-public sealed record SendResponse(ReadOnlyMemory<byte> Payload)
+sealed record SendResponse(ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The payload's pooled buffer, which is returned once it has been sent.</summary>
     internal LentBytes? Lent { get; init; }
 }
 
 /// <summary>Sent instead of <see cref="SendResponse"/> to reset the stream. The peer never sees the reason.</summary>
-public sealed record RefuseRequest(string Reason);
+sealed record RefuseRequest(string Reason);

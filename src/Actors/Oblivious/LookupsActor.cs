@@ -12,17 +12,17 @@ using QuilActors.Protocols.Os.Oblivious;
 namespace QuilActors.Actors.Oblivious;
 
 /// <summary>To /user/lookups, which may answer each with <see cref="TooManyLookups"/>.</summary>
-public abstract record LookupQuestion;
+abstract record LookupQuestion;
 
 /// <summary>Answer: <see cref="AtomSheets"/>.</summary>
-public sealed record FindAtoms(AddressDigits Address) : LookupQuestion;
+sealed record FindAtoms(AddressDigits Address) : LookupQuestion;
 
 /// <summary>Answer: <see cref="ObliviousReply"/>.</summary>
-public sealed record ObliviousRequest(byte[] Bytes) : LookupQuestion;
+sealed record ObliviousRequest(byte[] Bytes) : LookupQuestion;
 
-public sealed record ObliviousReply(byte[] Bytes);
+sealed record ObliviousReply(byte[] Bytes);
 
-public sealed record TooManyLookups;
+sealed record TooManyLookups;
 
 /// <summary>/user/lookups: subscribes to the shards at the first query, and passes queries one at a time to a child on
 /// a dedicated thread. The child and its tables are discarded when idle.</summary>

@@ -1,4 +1,4 @@
 namespace QuilActors.Actors.Chain;
 
 /// <summary>A part of the chain has stopped and cannot recover by itself.</summary>
-public class ChainStoppedException(string message) : Exception(message);
+class ChainStoppedException(string message) : Exception(message);

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Admin;
 
 /// <summary>A thread-safe cache of what /user/admin last collected, which readers use instead of querying actors. Each
 /// value is immutable and replaced atomically.</summary>
-public sealed class AdminFeed
+sealed class AdminFeed
 {
     readonly TaskCompletionSource<string> _chainStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     volatile NodeVitals _vitals = NodeVitals.None;

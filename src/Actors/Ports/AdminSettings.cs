@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>Information for the admin API that comes from the host rather than from an actor.</summary>
-public sealed record AdminSettings
+sealed record AdminSettings
 {
     public required NodeIdentity Identity { get; init; }
 

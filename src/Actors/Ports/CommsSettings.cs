@@ -3,7 +3,7 @@ using QuilActors.Protocols.Comms.Groups;
 namespace QuilActors.Actors.Comms;
 
 /// <summary>Configurable limits of private messaging.</summary>
-public sealed record CommsSettings
+sealed record CommsSettings
 {
     public int SessionsMax { get; init; } = 10_000;
 

@@ -6,11 +6,11 @@ namespace QuilActors.Actors.Admin;
 /// <param name="Id">A consecutive sequence number.</param>
 /// <param name="Type">One of <see cref="AdminEvents"/>.</param>
 /// <param name="Data">UTF-8 JSON without line breaks.</param>
-public readonly record struct AdminEvent(ulong Id, string Type, ReadOnlyMemory<byte> Data);
+readonly record struct AdminEvent(ulong Id, string Type, ReadOnlyMemory<byte> Data);
 
 /// <summary>A thread-safe ring buffer of recent events; each reader keeps its own cursor. A state event (overview,
 /// actor) replaces the previous one of its type.</summary>
-public sealed class EventRing
+sealed class EventRing
 {
     /// <summary>Events that are kept.</summary>
     public const int EventsMax = 4096;

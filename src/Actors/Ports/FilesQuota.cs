@@ -4,7 +4,7 @@ namespace QuilActors.Actors.Os;
 /// once replicated here, so the limits can be exceeded slightly.</summary>
 /// <param name="Bytes">The size of all versions and unfinished uploads; null for no limit.</param>
 /// <param name="Objects">The number of current objects; null for no limit.</param>
-public sealed record FilesQuota(long? Bytes = null, long? Objects = null)
+sealed record FilesQuota(long? Bytes = null, long? Objects = null)
 {
     /// <returns>Null when there is room.</returns>
     internal FilesFailed? RefuseBytes(long held, int more) => held + more > Bytes

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Comms.Mix;
 namespace QuilActors.Actors.Comms.Mix;
 
 /// <summary>The mix's metrics. None distinguishes real boxes from cover traffic. Thread-safe.</summary>
-public sealed class MixMetrics
+sealed class MixMetrics
 {
     volatile MixTally _tally = new();
 

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-public enum MixRun
+enum MixRun
 {
     /// <summary>For a while after any member had something to send.</summary>
     OnDemand,
@@ -11,7 +11,7 @@ public enum MixRun
 }
 
 /// <summary><c>quil.mix</c>.</summary>
-public sealed record MixSettings
+sealed record MixSettings
 {
     public MixRun Run { get; init; }
 

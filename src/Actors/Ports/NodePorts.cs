@@ -23,7 +23,7 @@ namespace QuilActors.Actors;
 
 /// <summary>A node's injected dependencies. The host supplies real ones and a simulation fakes, under the same actor
 /// tree. The journal, snapshots, clock and randomness come from the actor system.</summary>
-public sealed record NodePorts
+sealed record NodePorts
 {
     internal const long DefaultFlushBytes = 12 << 20;
     internal const int DefaultSnapshotPageBytes = 256 << 10;

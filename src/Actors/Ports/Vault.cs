@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Comms;
 /// <summary>What an actor needs to store secrets.</summary>
 /// <param name="MasterKey">32 bytes that wrap the key slots.</param>
 [Secret]
-public sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy)
+sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy)
 {
     /// <summary>False while release 0.4.0 must be able to find the streams.</summary>
     internal bool HidesNames { get; init; }

@@ -9,28 +9,28 @@ namespace QuilActors.Actors.Proving;
 /// <param name="Challenge">What the discriminant is derived from.</param>
 /// <param name="Difficulty">T, in squarings.</param>
 /// <param name="Profile">The chain's VDF profile.</param>
-public sealed record StartVdf(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, VdfProfile Profile);
+sealed record StartVdf(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, VdfProfile Profile);
 
 /// <summary>Pauses the run. Ignored if it is not the active one.</summary>
-public sealed record PauseVdf(ulong RunId);
+sealed record PauseVdf(ulong RunId);
 
 /// <summary>Resumes the run. Ignored if it is not the active one.</summary>
-public sealed record ResumeVdf(ulong RunId);
+sealed record ResumeVdf(ulong RunId);
 
 /// <summary>Cancels the run. Ignored if it is not the active one, as it may have ended already.</summary>
-public sealed record CancelVdf(ulong RunId);
+sealed record CancelVdf(ulong RunId);
 
 /// <summary>To a prover: answered to the sender by <see cref="VdfProgressed"/> or <see cref="VdfIdle"/>.</summary>
-public sealed record GetVdfProgress;
+sealed record GetVdfProgress;
 
 /// <summary>To the parent: form(y) || form(pi), verified.</summary>
-public sealed record VdfDone(ulong RunId, ReadOnlyMemory<byte> Proof);
+sealed record VdfDone(ulong RunId, ReadOnlyMemory<byte> Proof);
 
 /// <summary>To the parent: the run cannot be finished; nothing of it may be published.</summary>
-public sealed record VdfFailed(ulong RunId, string Why);
+sealed record VdfFailed(ulong RunId, string Why);
 
 /// <summary>To the parent: the run was cancelled.</summary>
-public sealed record VdfCancelled(ulong RunId);
+sealed record VdfCancelled(ulong RunId);
 
 /// <summary>A progress report, sent to the parent at most four times a second while squaring, and on request.</summary>
 /// <param name="RunId">The active run.</param>
@@ -39,11 +39,11 @@ public sealed record VdfCancelled(ulong RunId);
 /// <param name="IsPaused">Whether the run is paused.</param>
 /// <param name="NotResumable">Why a crash would cost the whole run; null where checkpoints are kept or not needed.
 /// </param>
-public sealed record VdfProgressed(
+sealed record VdfProgressed(
     ulong RunId, VdfProgress Progress, VdfStage Stage, bool IsPaused, string? NotResumable = null);
 
 /// <summary>The prover has no run.</summary>
-public sealed record VdfIdle;
+sealed record VdfIdle;
 
 /// <summary>The prover has another run; this one does not start.</summary>
-public sealed record VdfBusy(ulong RunId, ulong ActiveRunId);
+sealed record VdfBusy(ulong RunId, ulong ActiveRunId);

@@ -4,7 +4,7 @@ namespace QuilActors.Actors.Proving;
 
 /// <summary>Verifies a VDF proof on another machine of this node.</summary>
 /// <returns>Whether it was found valid in time; null if no worker machine is available.</returns>
-public delegate Task<bool>? CheckElsewhere(VerifyVdf request);
+delegate Task<bool>? CheckElsewhere(VerifyVdf request);
 
 /// <summary>The checks that a <see cref="VdfVerifierPool"/> has offloaded to other machines.</summary>
 sealed class RemoteVerifications(CheckElsewhere? check)

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Vdf;
 namespace QuilActors.Actors.Proving;
 
 /// <summary>The metrics of VDF provers and verifiers. Thread-safe.</summary>
-public sealed class VdfMetrics
+sealed class VdfMetrics
 {
     readonly Histogram<double> _seconds;
     readonly Counter<long> _verdicts;

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Proving;
 /// over.</summary>
 /// <remarks>Idle -> (opening, for long runs) -> running &lt;-> paused -> idle. Each slice is a message to itself,
 /// queued after any that arrived meanwhile.</remarks>
-public sealed class VdfProverActor : ReceiveActor, IInspectable
+sealed class VdfProverActor : ReceiveActor, IInspectable
 {
     static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(250);
 

@@ -9,7 +9,7 @@ namespace QuilActors.Actors.Proving;
 /// <param name="Metrics">Null for none.</param>
 /// <param name="FormsBytesMax">A run whose stride forms need more keeps in memory only those that are not stored yet.
 /// </param>
-public sealed record VdfProverSettings(
+sealed record VdfProverSettings(
     int SliceSquarings = 1024, int Workers = 1, VdfResume? Resume = null, VdfMetrics? Metrics = null,
     long FormsBytesMax = ProverOptions.FormsBytesDefault)
 {

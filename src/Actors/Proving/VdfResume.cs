@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Proving;
 /// <param name="DifficultyMin">Runs of fewer squarings begin again after a crash.</param>
 /// <param name="CheckpointSquarings">Squarings between two checkpoints, at least.</param>
 /// <param name="CheckpointSeconds">Seconds between two checkpoints, at least.</param>
-public sealed record VdfResume(
+sealed record VdfResume(
     IBlobStore Blobs, uint DifficultyMin = VdfResume.DifficultyDefault,
     uint CheckpointSquarings = 1 << 17, double CheckpointSeconds = 1)
 {

@@ -14,7 +14,7 @@ namespace QuilActors.Actors.Proving;
 /// Requests for one challenge share a derivation. A backlog is offloaded to the node's other machines, if any; every
 /// result but "valid" is checked again here before a peer is penalised. Requests that nothing waits for have
 /// a thread of their own, in <see cref="SpareVerifier"/>.</summary>
-public sealed class VdfVerifierPool : ReceiveActor, IInspectable
+sealed class VdfVerifierPool : ReceiveActor, IInspectable
 {
     /// <summary>Requests per thread that are not offloaded: the current one and the next.</summary>
     const int NearPerWorker = 2;

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Proving;
 /// <param name="PeerBurst">Derivations a peer may cause at once.</param>
 /// <param name="PeerRefill">The time after which it may cause one more.</param>
 /// <param name="Metrics">Null for none.</param>
-public sealed record VdfVerifierSettings(
+sealed record VdfVerifierSettings(
     int Workers = 1, int Mailbox = 256, int DiscriminantCache = 1024, int PeerBurst = 8, TimeSpan? PeerRefill = null,
     VdfMetrics? Metrics = null)
 {

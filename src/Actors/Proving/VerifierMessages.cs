@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Proving;
 /// <param name="From">The peer who claims the challenge: deriving its discriminant counts against the peer's budget.
 /// Null when the challenge follows from what this node knows.</param>
 /// <param name="Deadline">After it the answer is Cancelled; null for none.</param>
-public sealed record VerifyVdf(
+sealed record VerifyVdf(
     ReadOnlyMemory<byte> Challenge, uint Difficulty, ReadOnlyMemory<byte> Proof, VdfProfile Profile,
     PeerId? From = null, Instant? Deadline = null)
 {
@@ -22,4 +22,4 @@ public sealed record VerifyVdf(
 }
 
 /// <summary>The verdict on a request.</summary>
-public sealed record VdfVerified(VerifyVdf Request, VdfVerdict Verdict);
+sealed record VdfVerified(VerifyVdf Request, VdfVerdict Verdict);

@@ -34,7 +34,7 @@ namespace QuilActors.Actors;
 
 /// <summary>Starts a node's actors under /user in dependency order. docs/internals/architecture.md describes the tree
 /// and its failure handling.</summary>
-public static class NodeSupervisor
+static class NodeSupervisor
 {
     public static NodeActors Start(ActorSystem system, NodePorts ports)
     {

@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Os;
 /// <summary>/user/os: supervises the object store, the services, the apps and, once they are needed, the hosts'
 /// sessions and the relay of private spaces. A child that fails is restarted from its journal; after more than three
 /// failures within a minute, only that child is stopped.</summary>
-public sealed class OsSupervisor : ReceiveActor, IHasBriefTurns
+sealed class OsSupervisor : ReceiveActor, IHasBriefTurns
 {
     const int FailuresMax = 3;
 

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Scores;
 
 /// <summary>/user/scores: polls the gossip router for all peer scores, publishes them on the event stream as
 /// <see cref="ScoreList"/>, and answers <see cref="GetScores"/> with the latest.</summary>
-public sealed class ScoresActor : ReceiveActor, IWithTimers
+sealed class ScoresActor : ReceiveActor, IWithTimers
 {
     readonly IActorRef _topics;
     readonly TimeSpan _interval;

@@ -15,27 +15,27 @@ namespace QuilActors.Actors.Os.Services;
 /// <param name="RootSecret">Returns the secret for a root access key id, otherwise null.</param>
 /// <param name="Dropped">Counts messages by reason.</param>
 [Secret]
-public sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped)
+sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped)
 {
     internal int SubscriptionsMax { get; init; } = MqttLimits.SubscriptionsMax;
 }
 
 /// <param name="Hub">Null during the backoff after a failure.</param>
-public sealed record HubFound(IActorRef? Hub) : IDeadLetterSuppression;
+sealed record HubFound(IActorRef? Hub) : IDeadLetterSuppression;
 
 /// <summary>To the hub: a client connection opened. The hub echoes it once it owns the connection and is responsible
 /// for closing it.</summary>
 [Secret]
-public sealed record LineOpened(IClientLine Line) : IDeadLetterSuppression;
+sealed record LineOpened(IClientLine Line) : IDeadLetterSuppression;
 
 [Secret]
-public sealed record LineRead(IClientLine Line, byte[] Bytes) : IDeadLetterSuppression;
+sealed record LineRead(IClientLine Line, byte[] Bytes) : IDeadLetterSuppression;
 
 [Secret]
-public sealed record LineWritten(IClientLine Line, int Bytes) : IDeadLetterSuppression;
+sealed record LineWritten(IClientLine Line, int Bytes) : IDeadLetterSuppression;
 
 [Secret]
-public sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
+sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
 
 /// <summary>/user/os/services/mqtt: runs this node's MQTT front end, the <see cref="Hub"/>. It starts with the first
 /// client, and its timer stops while it is idle.</summary>

@@ -21,14 +21,14 @@ namespace QuilActors.Actors.Os.Services;
 
 /// <summary>The dependencies of /user/os/services.</summary>
 [Secret]
-public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
+sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
 {
     public Account Account { get; } = new(Ports.Genesis.FirstFilter, Ports.ClusterKey) { Keys = Ports.Keys };
 }
 
 /// <summary>To /user/os. Answer: <see cref="CallAnswered"/>.</summary>
 [Secret]
-public sealed class MakeCall(Call call)
+sealed class MakeCall(Call call)
 {
     const int Waiting = 0, Submitted = 1, Withdrawn = 2;
 
@@ -46,10 +46,10 @@ public sealed class MakeCall(Call call)
 
 /// <summary>To /user/os: cancel this call, since its client has disconnected.</summary>
 [Secret]
-public sealed record WithdrawCall(MakeCall Made);
+sealed record WithdrawCall(MakeCall Made);
 
 [Secret]
-public sealed record CallAnswered(Answer Answer) : IDeadLetterSuppression;
+sealed record CallAnswered(Answer Answer) : IDeadLetterSuppression;
 
 [Secret]
 sealed record FromReplica(Bytes32 Key, TableMessage Message) : IDeadLetterSuppression;

@@ -10,12 +10,12 @@ namespace QuilActors.Actors.Os.Services;
 
 /// <summary>To /user/os/services: read the service table without starting it. Answer:
 /// <see cref="TableSeen"/>.</summary>
-public sealed record ReadTable;
+sealed record ReadTable;
 
 /// <param name="View">Null if the services never started or the read failed.</param>
 /// <param name="Fault">Why the table cannot be read now.</param>
 [Secret]
-public sealed record TableSeen(TableView? View, string? Fault = null) : IDeadLetterSuppression;
+sealed record TableSeen(TableView? View, string? Fault = null) : IDeadLetterSuppression;
 
 /// <summary>The <see cref="TableRead"/>s of a <see cref="TableActor"/> that wait for its replica or for a leader.
 /// </summary>

@@ -18,7 +18,7 @@ namespace QuilActors.Actors.Shards;
 /// this node. It routes by shard number, answers version requests, runs quorum reads, and passes peer and frame events
 /// to the shards. Each shard is a child named by its number; <c>blobs</c> stores the encrypted blocks, and
 /// <c>changeover</c> coordinates resharding.</summary>
-public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInspectable
+sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInspectable
 {
     /// <summary>An older head triggers no proposals.</summary>
     static readonly TimeSpan HeadAgeMax = TimeSpan.FromSeconds(30);

@@ -68,7 +68,7 @@ public static class Asking
     }
 
     /// <summary>Runs an action on the default dispatcher, outside any actor's context.</summary>
-    public static void Later(this ActorSystem system, Action action)
+    internal static void Later(this ActorSystem system, Action action)
         => system.Dispatchers.DefaultGlobalDispatcher.Schedule(action);
 
     static OperationCanceledException Stopped() => new("a part of the node is stopping or restarting; try again");

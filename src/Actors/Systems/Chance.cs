@@ -4,7 +4,7 @@ using Akka.Actor;
 namespace QuilActors.Actors.Systems;
 
 /// <summary>The random source and fault injection of an actor system.</summary>
-public sealed class NodeChance : IExtension
+sealed class NodeChance : IExtension
 {
     NodeChance(ActorSystem system)
     {

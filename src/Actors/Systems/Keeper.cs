@@ -4,7 +4,7 @@ namespace QuilActors.Actors.Comms;
 
 /// <summary>A backoff supervisor for <see cref="SealedActor"/>s. A failed child is stopped, so that no stale reply from
 /// a store reaches its successor, and is recreated with exponential backoff.</summary>
-public abstract class Keeper : ReceiveActor, IWithTimers
+abstract class Keeper : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
     static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);

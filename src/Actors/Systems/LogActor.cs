@@ -4,7 +4,7 @@ using Akka.Event;
 namespace QuilActors.Actors.Systems;
 
 /// <summary>Where the log of a node goes. Called by one thread at a time.</summary>
-public interface ILogSink
+interface ILogSink
 {
     /// <summary>Whether repeated warnings and errors are delivered individually instead of counted per
     /// minute.</summary>
@@ -48,7 +48,7 @@ sealed class LogActor : ReceiveActor, IWithTimers
 }
 
 /// <summary>Formats log sources and levels.</summary>
-public static class LogNames
+static class LogNames
 {
     const string OfSystem = "ActorSystem(";
 

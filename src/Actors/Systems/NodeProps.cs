@@ -5,7 +5,7 @@ namespace QuilActors.Actors.Systems;
 
 /// <summary>Props that call a factory on every start, so that a restarted actor gets fresh objects. Akka.NET's default
 /// Props reuse their constructor arguments. Each instance owns its <see cref="Background"/> tasks.</summary>
-public static class NodeProps
+static class NodeProps
 {
     public static Props Of<T>(Func<T> make)
         where T : ActorBase

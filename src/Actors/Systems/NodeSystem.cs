@@ -8,7 +8,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Systems;
 
 /// <summary>Creates a node's actor system, for both production and simulation.</summary>
-public static class NodeSystem
+static class NodeSystem
 {
     /// <summary>The dispatcher with dedicated threads for long computations.</summary>
     public const string ProverDispatcher = "quil.dispatchers.prover";

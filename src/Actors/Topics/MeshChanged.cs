@@ -6,4 +6,4 @@ namespace QuilActors.Actors.Topics;
 /// <param name="Key">The name of the topic or mask.</param>
 /// <param name="Joined">False: it left.</param>
 /// <param name="Reason">Why it left.</param>
-public sealed record MeshChanged(string Key, PeerId Peer, bool Joined, string Reason);
+sealed record MeshChanged(string Key, PeerId Peer, bool Joined, string Reason);

@@ -41,13 +41,13 @@ readonly record struct VerdictReached(long Ticket, Verdict Verdict);
 sealed record ValidatorStopped(Key Key, IActorRef Validator);
 
 /// <summary>To the verifiers; answered by one or more <see cref="SignaturesVerified"/>.</summary>
-public sealed record VerifySignatures(IReadOnlyList<VerifySignature> Items);
+sealed record VerifySignatures(IReadOnlyList<VerifySignature> Items);
 
 /// <param name="Message">The bytes that were signed.</param>
-public readonly record struct VerifySignature(
+readonly record struct VerifySignature(
     long Ticket, PublicKey Key, ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Signature);
 
 /// <summary>Some of the answers to <see cref="VerifySignatures"/>.</summary>
-public sealed record SignaturesVerified(IReadOnlyList<SignatureVerified> Items);
+sealed record SignaturesVerified(IReadOnlyList<SignatureVerified> Items);
 
-public readonly record struct SignatureVerified(long Ticket, bool Valid);
+readonly record struct SignatureVerified(long Ticket, bool Valid);

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Topics;
 /// <summary>To /user/topics: subscribe a topic. Every message of others comes to the validator as a
 /// <see cref="Candidate"/>; it is forwarded only after <see cref="Verdict.Accept"/>. A second JoinTopic replaces the
 /// validator. When the validator stops, the topic is left.</summary>
-public sealed record JoinTopic(string Topic, IActorRef Validator)
+sealed record JoinTopic(string Topic, IActorRef Validator)
 {
     /// <summary>The expected message rate, used to score peers. Null selects the default, which expects little traffic
     /// and does not penalise silence.</summary>
@@ -18,13 +18,13 @@ public sealed record JoinTopic(string Topic, IActorRef Validator)
 }
 
 /// <summary>To /user/topics: unsubscribe.</summary>
-public sealed record LeaveTopic(string Topic);
+sealed record LeaveTopic(string Topic);
 
 /// <summary>To /user/topics: subscribe to every slice of a mask of 1 to 64 bytes. Matches messages whose mask has the
 /// same length and a subset of the bits. If several joined masks cover a message, the first validates it and the others
 /// get <see cref="MessageAccepted"/>. <see cref="Candidate.Topic"/> is <c>mask:</c> followed by the message's own mask
 /// in hex.</summary>
-public sealed record JoinMask(ReadOnlyMemory<byte> Mask, IActorRef Validator)
+sealed record JoinMask(ReadOnlyMemory<byte> Mask, IActorRef Validator)
 {
     /// <summary>As <see cref="JoinTopic.MessagesPerSecond"/>, for each slice.</summary>
     public double? MessagesPerSecond { get; init; }
@@ -35,30 +35,30 @@ public sealed record JoinMask(ReadOnlyMemory<byte> Mask, IActorRef Validator)
 
 /// <summary>To /user/topics: join a topic and pass its messages on without looking into them; nothing is delivered
 /// here. Left by <see cref="LeaveTopic"/>.</summary>
-public sealed record RelayTopic(string Topic);
+sealed record RelayTopic(string Topic);
 
 /// <summary>The same for every slice of a mask; left by <see cref="LeaveMask"/>.</summary>
-public sealed record RelayMask(ReadOnlyMemory<byte> Mask);
+sealed record RelayMask(ReadOnlyMemory<byte> Mask);
 
 /// <summary>To /user/topics: unsubscribe a mask.</summary>
-public sealed record LeaveMask(ReadOnlyMemory<byte> Mask);
+sealed record LeaveMask(ReadOnlyMemory<byte> Mask);
 
 /// <summary>To /user/topics: as <see cref="Publish"/>, to those who subscribe all bits of a mask.</summary>
-public sealed record PublishToMask(ReadOnlyMemory<byte> Mask, ReadOnlyMemory<byte> Data);
+sealed record PublishToMask(ReadOnlyMemory<byte> Mask, ReadOnlyMemory<byte> Data);
 
 /// <summary>To the validator of a mask: another one accepted this message, which its mask covers too.</summary>
-public sealed record MessageAccepted(string Topic, PeerId Author, PeerId From, ReadOnlyMemory<byte> Data);
+sealed record MessageAccepted(string Topic, PeerId Author, PeerId From, ReadOnlyMemory<byte> Data);
 
 /// <summary>To /user/topics: wait until so many peers subscribe a topic (or a mask, by its name). Answered by
 /// <see cref="PeersThere"/>.</summary>
-public sealed record WaitForPeers(string Topic, int Peers, TimeSpan Deadline);
+sealed record WaitForPeers(string Topic, int Peers, TimeSpan Deadline);
 
 /// <param name="Peers">Subscribers that could be written to; fewer than asked for when the deadline has passed.</param>
-public sealed record PeersThere(string Topic, int Peers);
+sealed record PeersThere(string Topic, int Peers);
 
 /// <summary>To /user/topics: send own data, at most about 1 MiB less 1 KiB. Answered by <see cref="Published"/> or
 /// <see cref="PublishFailed"/>. Own messages are not echoed to the validator.</summary>
-public sealed record Publish(string Topic, ReadOnlyMemory<byte> Data)
+sealed record Publish(string Topic, ReadOnlyMemory<byte> Data)
 {
     /// <summary>False: a message that nobody gets is <see cref="PublishFailed"/> with NoPeers.</summary>
     public bool AllowNoPeers { get; init; } = true;
@@ -68,20 +68,20 @@ public sealed record Publish(string Topic, ReadOnlyMemory<byte> Data)
 }
 
 /// <param name="Recipients">Peers it was queued for; 0 is possible.</param>
-public sealed record Published(int Recipients)
+sealed record Published(int Recipients)
 {
     /// <summary>Peers whose queue stayed full until the deadline: gossip may still bring it to them.</summary>
     public int Dropped { get; init; }
 }
 
 /// <param name="Reason">MessageTooLarge, BadKey, NoPeers or NodeStopped.</param>
-public sealed record PublishFailed(string Topic, string Reason);
+sealed record PublishFailed(string Topic, string Reason);
 
 /// <summary>To a validator: is this message good? Answer the sender with <see cref="Validated"/> within
 /// <see cref="TopicsSettings.ValidationTimeout"/>; later it counts as <see cref="Verdict.LocalFault"/>.</summary>
 /// <param name="Author">Whose signature the message has.</param>
 /// <param name="From">The peer that sent it to us.</param>
-public sealed record Candidate(long Ticket, string Topic, PeerId Author, PeerId From, ReadOnlyMemory<byte> Data);
+sealed record Candidate(long Ticket, string Topic, PeerId Author, PeerId From, ReadOnlyMemory<byte> Data);
 
 /// <summary>The answer to a <see cref="Candidate"/>.</summary>
-public sealed record Validated(long Ticket, Verdict Verdict);
+sealed record Validated(long Ticket, Verdict Verdict);

@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Topics;
 
 /// <summary>/user/topics: joins, leaves and publishes for the node. Children: the router, and an actor per joined
 /// topic. They restart together; the mesh is rebuilt and all topics are joined again.</summary>
-public sealed class TopicsManager : ReceiveActor
+sealed class TopicsManager : ReceiveActor
 {
     const int RestartsMax = 10;
 

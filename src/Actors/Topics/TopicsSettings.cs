@@ -4,7 +4,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Actors.Topics;
 
 /// <summary>The settings of /user/topics and its children.</summary>
-public sealed record TopicsSettings
+sealed record TopicsSettings
 {
     public RouterSettings Router { get; init; } = new();
 

@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Topics;
 /// <summary>Verifies signatures in parallel, distributing pieces of each batch round-robin. The router's validation
 /// queue bounds the backlog. A failed worker is restarted; its checks are lost and their messages are not
 /// accepted.</summary>
-public sealed class VerifierPool : ReceiveActor
+sealed class VerifierPool : ReceiveActor
 {
     /// <summary>Small enough that all workers have some of a batch, large enough that messages between actors cost
     /// little beside the arithmetic.</summary>

@@ -2,7 +2,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Creates per-thread class group arithmetic. It chooses between GMP and managed code once, after checking
 /// that both give the same results.</summary>
-public sealed class ArithmeticFactory
+sealed class ArithmeticFactory
 {
     const int ComparedSquarings = 64;
     const int ComparedBits = 512;

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>A negative fundamental discriminant D = 1 (mod 8) with |D| prime, of 40 to 4,096 bits.</summary>
-public sealed class Discriminant
+sealed class Discriminant
 {
     public const int BitsMin = 40;
     public const int BitsMax = 4096;

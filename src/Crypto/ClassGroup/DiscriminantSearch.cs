@@ -7,7 +7,7 @@ namespace QuilActors.Crypto.ClassGroup;
 /// <summary>The prime search that derives a discriminant from a seed, in short steps so that it can be cancelled. A
 /// segmented sieve filters the candidates. The result is the first prime, regardless of sieve size and batch
 /// size.</summary>
-public sealed class DiscriminantSearch : IDisposable
+sealed class DiscriminantSearch : IDisposable
 {
     /// <summary>8 * 3 * 5 * 7 * 11 * 13: candidates are congruent mod this.</summary>
     const uint Modulus = 120120;

@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Why an encoded form or a discriminant is refused.</summary>
-public enum FormReject
+enum FormReject
 {
     None,
 

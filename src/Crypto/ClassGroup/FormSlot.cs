@@ -2,7 +2,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>The storage of one reduced form in a <see cref="FormTable"/>: a header word, then fixed-size buffers for a,
 /// b and c.</summary>
-public readonly ref struct FormSlot
+readonly ref struct FormSlot
 {
     const int CountBits = 8;
     const int CountMask = (1 << CountBits) - 1;

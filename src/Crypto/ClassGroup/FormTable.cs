@@ -2,7 +2,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>A packed array of reduced forms of one discriminant, including c: 528 bytes each at 2048 bits. Blocks are
 /// allocated on first use, so a table can be created at its maximum size.</summary>
-public sealed class FormTable
+sealed class FormTable
 {
     const int SlotsPerBlock = 256;
 

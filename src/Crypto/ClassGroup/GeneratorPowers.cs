@@ -4,7 +4,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Small powers of the generator x = (2, 1, c) without a composition: x^e = (2^e, b, c), where b is the root
 /// of D modulo 2^(e + 2) that is 1 modulo 4.</summary>
-public sealed class GeneratorPowers
+sealed class GeneratorPowers
 {
     /// <summary>Up to here a = 2^e fits one limb, which makes a composition much cheaper than with a general
     /// form.</summary>

@@ -2,7 +2,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>The class group's operations on packed forms. One object serves one thread and any discriminants; results
 /// are reduced forms and do not depend on the implementation.</summary>
-public interface IClassGroupArithmetic : IDisposable
+interface IClassGroupArithmetic : IDisposable
 {
     /// <summary><c>mpn</c> or <c>managed</c>.</summary>
     string Path { get; }

@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Class group arithmetic without native code.</summary>
-public sealed class ManagedArithmetic() : IClassGroupArithmetic
+sealed class ManagedArithmetic() : IClassGroupArithmetic
 {
     readonly ClassGroupArithmetic<ManagedLimbs> _core = new(ManagedLimbs.In);
 

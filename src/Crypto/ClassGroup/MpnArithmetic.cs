@@ -3,7 +3,7 @@ using QuilActors.Crypto.Gmp;
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Class group arithmetic by GMP's mpn functions.</summary>
-public sealed class MpnArithmetic : IClassGroupArithmetic
+sealed class MpnArithmetic : IClassGroupArithmetic
 {
     readonly ClassGroupArithmetic<GmpLimbs> _core;
 

@@ -4,7 +4,7 @@ namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>The Baillie-PSW test: trial division, a strong test to base 2 and a strong Lucas test. No composite number
 /// that passes is known.</summary>
-public static class PrimalityTest
+static class PrimalityTest
 {
     const int TrialBound = 1000;
 

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary><see cref="PrimalityTest"/> with its memory kept, for many candidates on one thread.</summary>
-public sealed class PrimalityTester : IDisposable
+sealed class PrimalityTester : IDisposable
 {
     readonly IPrimalityRing _ring = IPrimalityRing.Create();
 

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>A binary quadratic form (a, b, c) of a negative discriminant b^2 - 4ac.</summary>
-public readonly record struct QuadraticForm(BigInteger A, BigInteger B, BigInteger C)
+readonly record struct QuadraticForm(BigInteger A, BigInteger B, BigInteger C)
 {
     /// <summary>-a &lt; b &lt;= a &lt;= c, and b >= 0 if a = c: one form of each class.</summary>
     public bool IsReduced

@@ -6,7 +6,7 @@ namespace QuilActors.Crypto.Hashing;
 
 /// <summary>HMAC-SHA-224 from BouncyCastle, which is loaded on first use. Neither .NET nor libsodium has
 /// SHA-224.</summary>
-public static class HmacSha224
+static class HmacSha224
 {
     public static byte[] Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> message)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.Crypto.Hashing;
 
 /// <summary>Multi-buffer SHA-256 of Merkle leaves: each chunk is prefixed by a domain byte (the mark) and its index.
 /// With AVX-512, sixteen are hashed at once. Digests have the layout of <see cref="Sha256Pairs"/>.</summary>
-public static unsafe class Sha256Chunks
+static unsafe class Sha256Chunks
 {
     const int DigestWords = 4;
     const int BlockBytes = 64;

@@ -5,7 +5,7 @@ namespace QuilActors.Crypto.Hashing;
 
 /// <summary>Multi-buffer SHA-256 of Merkle tree nodes, one per SIMD lane. A message is a domain byte (the mark), an
 /// optional 16-bit tag, and two digests. A digest is four 64-bit words, read big-endian.</summary>
-public static unsafe class Sha256Pairs
+static unsafe class Sha256Pairs
 {
     const int DigestWords = 4;
     const int PairWords = 2 * DigestWords;

@@ -6,7 +6,7 @@ namespace QuilActors.Crypto.Hashing;
 
 /// <summary>A fast SHA-256 for short inputs. On Linux, .NET spends four fifths of such a call on OpenSSL's contexts and
 /// error queue, so this calls OpenSSL's low-level functions if they are available.</summary>
-public static unsafe class ShortSha256
+static unsafe class ShortSha256
 {
     /// <summary>Longer inputs would block the garbage collector, and gain little.</summary>
     const int BytesMax = 2048;

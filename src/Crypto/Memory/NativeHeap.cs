@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Crypto.Memory;
 
 /// <summary>The C heap, used by the JIT compiler, SQLite and other native code.</summary>
-public static partial class NativeHeap
+static partial class NativeHeap
 {
     /// <summary>M_ARENA_MAX.</summary>
     const int ArenaMax = -8;

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace QuilActors.Crypto.Memory;
 
 /// <summary>Hints to the operating system's page cache.</summary>
-public static partial class PageCache
+static partial class PageCache
 {
     const int DontNeed = 4;
 

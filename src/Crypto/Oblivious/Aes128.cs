@@ -9,7 +9,7 @@ namespace QuilActors.Crypto.Oblivious;
 
 /// <summary>AES-128 as a pseudorandom generator and as a block hash. It uses AES-NI, eight blocks at a time, or else
 /// the platform's library. Numbers in blocks are little-endian.</summary>
-public sealed unsafe class Aes128
+sealed unsafe class Aes128
 {
     public const int BlockBytes = 16;
 

@@ -8,7 +8,7 @@ namespace QuilActors.Crypto.Oblivious;
 
 /// <summary>Constant-time operations on the bit matrices of an OT extension, stored row-major in blocks of 128 bits. No
 /// branch or memory address depends on their content.</summary>
-public static unsafe class BitRows
+static unsafe class BitRows
 {
     public const int Height = 128;
 

@@ -8,7 +8,7 @@ namespace QuilActors.Crypto.Oblivious;
 
 /// <summary>The SIMD implementations of the matrix product. A processor that supports one supports the earlier
 /// ones.</summary>
-public enum ScanKernel
+enum ScanKernel
 {
     Scalar,
     Vector128,
@@ -16,7 +16,7 @@ public enum ScanKernel
 }
 
 /// <summary>Products modulo 2^32 of a matrix of bytes, stored row after row, with vectors of words.</summary>
-public static unsafe class ByteMatrix
+static unsafe class ByteMatrix
 {
     const int RowsAtOnce = 4;
     const int ColumnsAtOnce = 32;

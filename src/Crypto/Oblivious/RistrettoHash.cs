@@ -4,7 +4,7 @@ using QuilActors.Crypto.Sodium;
 namespace QuilActors.Crypto.Oblivious;
 
 /// <summary>Hash-to-group for <see cref="Ristretto255"/>: points with an unknown discrete logarithm.</summary>
-public static partial class RistrettoHash
+static partial class RistrettoHash
 {
     /// <summary>The one-way map of RFC 9496, of 64 uniform bytes.</summary>
     public static byte[] ToPoint(ReadOnlySpan<byte> uniform)

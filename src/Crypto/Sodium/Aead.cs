@@ -4,7 +4,7 @@ namespace QuilActors.Crypto.Sodium;
 
 /// <summary>ChaCha20-Poly1305 of RFC 8439 with a 12-byte nonce, or XChaCha20-Poly1305 with a 24-byte nonce. The tag
 /// follows the ciphertext, and <c>bound</c> is the associated data. It may run in place.</summary>
-public static partial class Aead
+static partial class Aead
 {
     public const int KeyBytes = 32;
     public const int NonceBytes = 12;

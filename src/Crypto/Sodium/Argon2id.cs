@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>Argon2id of RFC 9106 with 3 passes over 64 MiB in one lane. Stored formats rely on these numbers.</summary>
-public static partial class Argon2id
+static partial class Argon2id
 {
     public const int SaltBytes = 16;
     const int KeyBytes = 32;

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>The ChaCha20 keystream with an 8-byte nonce, used to expand a seed and to mask data.</summary>
-public static partial class ChaCha20
+static partial class ChaCha20
 {
     public const int KeyBytes = 32;
     const int BlockBytes = 64;

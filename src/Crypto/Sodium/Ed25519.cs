@@ -4,7 +4,7 @@ namespace QuilActors.Crypto.Sodium;
 
 /// <summary>Ed25519 of RFC 8032 through libsodium, which refuses non-canonical scalars and keys of small order.
 /// Seed 32 B, expanded secret = seed || public 64 B, public key 32 B, signature 64 B.</summary>
-public static class Ed25519
+static class Ed25519
 {
     public const int SeedBytes = 32;
     public const int PublicKeyBytes = 32;

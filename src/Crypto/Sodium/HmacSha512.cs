@@ -6,7 +6,7 @@ namespace QuilActors.Crypto.Sodium;
 
 /// <summary>HMAC-SHA-512 with a precomputed key state. A ratchet step needs two MACs under one key, and processing the
 /// key is half the work of each.</summary>
-public ref partial struct HmacSha512 : IDisposable
+ref partial struct HmacSha512 : IDisposable
 {
     public const int SumBytes = 64;
 

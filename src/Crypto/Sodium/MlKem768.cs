@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>ML-KEM-768 of FIPS 203. A private key is its seed, and the caller supplies the randomness.</summary>
-public static partial class MlKem768
+static partial class MlKem768
 {
     public const int SeedBytes = 64;
     public const int PublicKeyBytes = 1184;

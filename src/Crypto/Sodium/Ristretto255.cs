@@ -4,7 +4,7 @@ namespace QuilActors.Crypto.Sodium;
 
 /// <summary>The prime-order group of RFC 9496, through libsodium. Points and scalars have 32 bytes, scalars are
 /// little-endian, and the identity is all zeros. Untrusted bytes must pass <see cref="IsPoint"/> first.</summary>
-public static partial class Ristretto255
+static partial class Ristretto255
 {
     public const int ElementBytes = 32;
     public const int WideBytes = 64;

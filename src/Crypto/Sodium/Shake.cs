@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>SHAKE128 of FIPS 202, which .NET has only on some platforms.</summary>
-public static partial class Shake
+static partial class Shake
 {
     /// <summary>Fills <paramref name="output"/>, however long it is.</summary>
     public static void Hash128(ReadOnlySpan<byte> input, Span<byte> output)

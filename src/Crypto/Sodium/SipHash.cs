@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>SipHash-2-4: a keyed 64-bit hash of short messages, unpredictable without the key.</summary>
-public static partial class SipHash
+static partial class SipHash
 {
     public const int KeyBytes = 16;
 

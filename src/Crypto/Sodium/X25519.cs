@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.Sodium;
 
 /// <summary>X25519 of RFC 7748 through libsodium: keys and shared secrets of 32 bytes.</summary>
-public static class X25519
+static class X25519
 {
     public const int KeyBytes = 32;
 

@@ -8,7 +8,7 @@ using QuilActors.Gateways.Metrics;
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>The parts of a running node that the admin API needs.</summary>
-public sealed record AdminContext
+sealed record AdminContext
 {
     public required ActorSystem System { get; init; }
 

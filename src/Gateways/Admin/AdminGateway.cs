@@ -6,7 +6,7 @@ using QuilActors.Gateways.Metrics;
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>The admin API, served on the admin port and the Unix socket. See docs/openapi.json.</summary>
-public sealed class AdminGateway
+sealed class AdminGateway
 {
     AdminGateway()
     {
@@ -72,7 +72,7 @@ public sealed class AdminGateway
 }
 
 /// <summary>What the admin API needs on a standby machine, while another machine runs the node.</summary>
-public sealed record StandByContext
+sealed record StandByContext
 {
     public required ClusterAccess Cluster { get; init; }
 

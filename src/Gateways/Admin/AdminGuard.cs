@@ -8,7 +8,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>Marks a connection over the node's Unix socket, which only the file's owner can open.</summary>
-public sealed class LocalSocketFeature;
+sealed class LocalSocketFeature;
 
 /// <summary>Authenticates admin requests. Without TLS, the Host header must name loopback, which prevents DNS
 /// rebinding. The API needs an admin token, or a session cookie obtained with a one-time token. With the cookie, a

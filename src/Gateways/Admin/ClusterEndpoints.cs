@@ -9,7 +9,7 @@ namespace QuilActors.Gateways.Admin;
 /// <param name="Moves">The moves between machines that it has observed, newest first.</param>
 /// <param name="Leave">Asks the named machine to leave gracefully.</param>
 /// <param name="Drop">Removes an unresponsive machine.</param>
-public sealed record ClusterAccess(
+sealed record ClusterAccess(
     Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop)
 {
     /// <inheritdoc cref="LostMachines"/>

@@ -8,7 +8,7 @@ namespace QuilActors.Gateways.Files;
 /// <param name="blocksMax">The limit on blocks being stored, and on blocks being read, across all uploads.</param>
 /// <param name="time">Used to detect slow senders.</param>
 [SuppressMessage("Design", "CA1001", Justification = "No wait handles, and requests use them to the very end.")]
-public sealed class BlockBuffers(int blocksMax, TimeProvider time)
+sealed class BlockBuffers(int blocksMax, TimeProvider time)
 {
     /// <summary>How long a sender may hold a read slot while others wait and store slots are free.</summary>
     public static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);

@@ -3,10 +3,10 @@ using Akka.Streams.Dsl;
 namespace QuilActors.Gateways.Files;
 
 /// <summary>A piece of a block that a range needs.</summary>
-public readonly record struct BlockSlice(uint Number, int Start, int Length);
+readonly record struct BlockSlice(uint Number, int Start, int Length);
 
 /// <summary>Reads a range of an object, a few blocks ahead.</summary>
-public sealed class BlockReader(FilesClient files)
+sealed class BlockReader(FilesClient files)
 {
     /// <summary>The blocks of a range, in order. Each part of a multipart object begins a new block.</summary>
     public static IEnumerable<BlockSlice> Slices(ObjectInfo info, ulong start, ulong length)

@@ -7,11 +7,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.Files;
 
 /// <summary>Reads into the buffer as much as there is; 0 at the end.</summary>
-public delegate ValueTask<int> ReadBody(Memory<byte> buffer, CancellationToken cancellation);
+delegate ValueTask<int> ReadBody(Memory<byte> buffer, CancellationToken cancellation);
 
 /// <summary>What is known of a body at its end.</summary>
 /// <param name="Md5">16 bytes.</param>
-public sealed record BodyEnd(byte[] Md5)
+sealed record BodyEnd(byte[] Md5)
 {
     /// <inheritdoc cref="CompleteUpload.Notes"/>
     public IReadOnlyDictionary<string, string> Notes { get; init; } = FilesLimits.NoNotes;
@@ -25,7 +25,7 @@ public sealed record BodyEnd(byte[] Md5)
 
 /// <summary>Splits a body into blocks and stores a few at a time. A failed upload is aborted, so nothing of it
 /// remains.</summary>
-public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimeProvider time)
+sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimeProvider time)
 {
     /// <summary>The keep-alive interval while a block arrives slowly.</summary>
     public static readonly TimeSpan KeepEvery = TimeSpan.FromMinutes(1);

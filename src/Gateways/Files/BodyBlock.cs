@@ -5,7 +5,7 @@ namespace QuilActors.Gateways.Files;
 
 /// <summary>One block of a request body while it is read and stored. It begins with little memory, since most bodies
 /// are small and some senders slow.</summary>
-public sealed class BodyBlock
+sealed class BodyBlock
 {
     /// <summary>The initial buffer size.</summary>
     public const int FirstBytes = 16 * 1024;

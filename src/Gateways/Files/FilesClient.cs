@@ -6,10 +6,10 @@ namespace QuilActors.Gateways.Files;
 
 /// <summary>Sends a message to the object store's actor and returns its answer, or throws
 /// <see cref="TimeoutException"/>.</summary>
-public delegate Task<object> AskFiles(object message, CancellationToken cancellation);
+delegate Task<object> AskFiles(object message, CancellationToken cancellation);
 
 /// <summary>An error from the object store.</summary>
-public sealed class FilesException(FilesError error, string message) : Exception(message)
+sealed class FilesException(FilesError error, string message) : Exception(message)
 {
     public FilesError Error { get; } = error;
 
@@ -21,7 +21,7 @@ public sealed class FilesException(FilesError error, string message) : Exception
 }
 
 /// <summary>A typed client for the object store (/user/os/files).</summary>
-public sealed class FilesClient(AskFiles ask)
+sealed class FilesClient(AskFiles ask)
 {
     /// <summary>Runs the streams of uploads and downloads; null outside a node.</summary>
     internal ActorSystem? System { get; init; }

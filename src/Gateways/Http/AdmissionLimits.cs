@@ -1,7 +1,7 @@
 namespace QuilActors.Gateways.S3;
 
 /// <summary>How many requests run at once. While the node lags, all are halved.</summary>
-public sealed record AdmissionLimits
+sealed record AdmissionLimits
 {
     public int RunningMax { get; init; } = FilesManager.UploadsMax;
 

@@ -3,4 +3,4 @@ namespace QuilActors.Gateways.Metrics;
 /// <summary>A snapshot of a histogram.</summary>
 /// <param name="Limits">Upper bounds of the buckets, ascending.</param>
 /// <param name="Counts">One count per bound and a last one for larger values; not cumulative.</param>
-public sealed record BucketCounts(IReadOnlyList<double> Limits, IReadOnlyList<long> Counts, double Sum);
+sealed record BucketCounts(IReadOnlyList<double> Limits, IReadOnlyList<long> Counts, double Sum);

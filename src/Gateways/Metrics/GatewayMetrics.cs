@@ -5,7 +5,7 @@ using System.Globalization;
 namespace QuilActors.Gateways.Metrics;
 
 /// <summary>Request counts and durations of the S3 and service gateways.</summary>
-public sealed class GatewayMetrics(Meter meter)
+sealed class GatewayMetrics(Meter meter)
 {
     const int OperationsMax = 512, OperationCharsMax = 64;
 

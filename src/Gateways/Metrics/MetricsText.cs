@@ -7,7 +7,7 @@ namespace QuilActors.Gateways.Metrics;
 /// <summary>A Prometheus exporter (text format 0.0.4) for .NET meters. An observable instrument exports only the series
 /// that it reports in the current scrape. Each instrument has at most 1,024 series; further ones are folded into the
 /// label value <c>_other</c>. Thread-safe.</summary>
-public sealed class MetricsText : IDisposable
+sealed class MetricsText : IDisposable
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
     public const int SeriesMax = 1024;

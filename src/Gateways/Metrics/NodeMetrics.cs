@@ -7,7 +7,7 @@ using QuilActors.Protocols.BlossomSub;
 namespace QuilActors.Gateways.Metrics;
 
 /// <summary>Gauges and counters derived from the node's latest status.</summary>
-public static class NodeMetrics
+static class NodeMetrics
 {
     /// <summary>The names are those of upstream BlossomSub, so that existing dashboards work.</summary>
     static readonly (string Name, RouterCount Count, string Help)[] _byKey =

@@ -12,7 +12,7 @@ namespace QuilActors.Gateways.Mqtt;
 /// <param name="rootKeys">The root access keys, which are not in the service table.</param>
 /// <param name="meter">Where dropped messages are counted.</param>
 /// <param name="origins">The origins that may open a WebSocket, besides the admin port's own.</param>
-public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter, IReadOnlyList<string> origins)
+sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter, IReadOnlyList<string> origins)
 {
     static readonly TimeSpan HubWaitMax = TimeSpan.FromSeconds(30);
 

@@ -15,7 +15,7 @@ namespace QuilActors.Gateways.S3;
 
 /// <summary>The S3 gateway: limits, admission control, authentication, then one operation on the object store. It keeps
 /// only counters between requests.</summary>
-public sealed class S3Gateway
+sealed class S3Gateway
 {
     /// <summary>Where the relays of private spaces answer.</summary>
     internal const string SpacesPath = "/.quil/spaces";

@@ -17,7 +17,7 @@ namespace QuilActors.Gateways.S3;
 /// <param name="Client">The HTTP client for the other machine.</param>
 /// <param name="Address">The other machine's address, as <c>http://host:port</c>.</param>
 /// <param name="Ended">Cancelled when the destination stops serving.</param>
-public sealed record S3Place(
+sealed record S3Place(
     Func<HttpContext, Task<bool>>? Here, HttpMessageInvoker? Client, string Address, CancellationToken Ended)
 {
     /// <summary>The client for requests to apps, which may stream in both directions at once.</summary>
@@ -33,7 +33,7 @@ sealed class AppRequestFeature;
 /// <param name="forwarder">Copies requests and answers.</param>
 /// <param name="metrics">Counts forwarded requests.</param>
 /// <param name="waitMax">How long a request waits for the node.</param>
-public sealed class S3Relay(
+sealed class S3Relay(
     Func<CancellationToken, Task<S3Place>> find, IHttpForwarder forwarder, GatewayMetrics metrics,
     TimeSpan waitMax)
 {

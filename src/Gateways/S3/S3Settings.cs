@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.S3;
 
 /// <summary>The settings of the S3 gateway.</summary>
-public sealed record S3Settings
+sealed record S3Settings
 {
     /// <summary>The region reported to clients. Once it is set, signatures must be for it or for us-east-1.</summary>
     public string Region { get => FixedRegion ?? "us-east-1"; init => FixedRegion = value; }

@@ -1,7 +1,7 @@
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>Why authentication failed. The names are the S3 error codes.</summary>
-public enum AuthError
+enum AuthError
 {
     /// <summary>403: not signed, expired, or a header is not signed.</summary>
     AccessDenied,
@@ -35,7 +35,7 @@ public enum AuthError
 }
 
 /// <summary>An authentication error with its message.</summary>
-public sealed record AuthFailure(AuthError Error, string Message)
+sealed record AuthFailure(AuthError Error, string Message)
 {
     /// <summary>The right region, where the signed one is wrong; else empty.</summary>
     public string Region { get; init; } = "";

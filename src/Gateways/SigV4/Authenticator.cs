@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>The access keys of the node. Thread-safe.</summary>
-public interface IAccessKeys
+interface IAccessKeys
 {
     /// <summary>The secret of an access key that is in force, else null.</summary>
     string? Secret(string accessKeyId);
@@ -15,11 +15,11 @@ public interface IAccessKeys
 /// <param name="Mode">How the body is protected.</param>
 /// <param name="PayloadHash">The hash of the body, in mode Hashed.</param>
 /// <param name="Chunks">Verifies the chunks of a streamed body; null in other modes.</param>
-public sealed record Authenticated(
+sealed record Authenticated(
     string AccessKeyId, CredentialScope Scope, PayloadMode Mode, string PayloadHash, ChunkSignatures? Chunks);
 
 /// <summary>Checks Signature Version 4 in a header or in the query.</summary>
-public static class Authenticator
+static class Authenticator
 {
     /// <summary>The service whose requests <see cref="Check"/> is for.</summary>
     public const string Service = "s3";

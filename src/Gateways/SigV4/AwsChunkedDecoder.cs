@@ -5,7 +5,7 @@ using System.Text;
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>What a call of <see cref="AwsChunkedDecoder.Decode"/> ended with.</summary>
-public enum ChunkedStatus
+enum ChunkedStatus
 {
     /// <summary>All input is used; more is needed.</summary>
     NeedInput,
@@ -28,7 +28,7 @@ public enum ChunkedStatus
 /// States: Line -> Data -> DataEnd -> Line .. -> Trailers -> Done.</summary>
 /// <param name="signatures">Null for the unsigned mode.</param>
 /// <param name="trailerNames">Lower-case names announced in x-amz-trailer; each must come once.</param>
-public sealed class AwsChunkedDecoder(ChunkSignatures? signatures, IReadOnlyCollection<string> trailerNames)
+sealed class AwsChunkedDecoder(ChunkSignatures? signatures, IReadOnlyCollection<string> trailerNames)
     : IDisposable
 {
     const int LineBytesMax = 1024;

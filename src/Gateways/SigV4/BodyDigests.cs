@@ -6,7 +6,7 @@ namespace QuilActors.Gateways.SigV4;
 
 /// <summary>The digests that a client may announce for a body, by the header or trailer that carries them in base64.
 /// </summary>
-public static class BodyDigests
+static class BodyDigests
 {
     public const string Prefix = "x-amz-checksum-";
 

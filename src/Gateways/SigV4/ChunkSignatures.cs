@@ -2,7 +2,7 @@ namespace QuilActors.Gateways.SigV4;
 
 /// <summary>The chain of signatures over the chunks of a streamed body. It starts with the request's signature; each
 /// chunk signs the signature before it, so no chunk can be left out, added or moved.</summary>
-public sealed class ChunkSignatures(SigningKey key, string timestamp, string seed)
+sealed class ChunkSignatures(SigningKey key, string timestamp, string seed)
 {
     /// <summary>The last valid signature.</summary>
     public string Previous { get; private set; } = seed;

@@ -4,7 +4,7 @@ namespace QuilActors.Gateways.SigV4;
 
 /// <summary>Computes MD5 and S3 checksums incrementally.</summary>
 /// <param name="names">Of <see cref="BodyDigests.Names"/>.</param>
-public sealed class ContentDigests(IEnumerable<string> names) : IDisposable
+sealed class ContentDigests(IEnumerable<string> names) : IDisposable
 {
     readonly IncrementalHash _md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
     readonly Dictionary<string, IBodyDigest> _checksums = names.Distinct()

@@ -1,7 +1,7 @@
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>How the body is protected, from x-amz-content-sha256.</summary>
-public enum PayloadMode
+enum PayloadMode
 {
     /// <summary>64 hex digits: SHA-256 of the body.</summary>
     Hashed,

@@ -4,7 +4,7 @@ using System.Text;
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>RFC 3986 percent-encoding as signatures need it: only letters, digits and -._~ stay as they are.</summary>
-public static class PercentEncoding
+static class PercentEncoding
 {
     static readonly UTF8Encoding _strict = new(false, throwOnInvalidBytes: true);
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>Why a body is refused. The names are the S3 error codes.</summary>
-public enum BodyError
+enum BodyError
 {
     /// <summary>400: Content-MD5 or a checksum does not match, or the checksum is malformed.</summary>
     BadDigest,
@@ -25,7 +25,7 @@ public enum BodyError
 }
 
 /// <summary>A body does not match its headers.</summary>
-public sealed class BodyException(BodyError error, string message) : Exception(message)
+sealed class BodyException(BodyError error, string message) : Exception(message)
 {
     public BodyError Error { get; } = error;
 }
@@ -36,7 +36,7 @@ public sealed class BodyException(BodyError error, string message) : Exception(m
 /// <param name="ChecksumName">The header or trailer that carries the checksum; empty for none.</param>
 /// <param name="Checksum">Its value; null when it comes as a trailer.</param>
 /// <param name="TrailerNames">From x-amz-trailer.</param>
-public sealed record BodyPromise(
+sealed record BodyPromise(
     ulong? Length, byte[]? Md5, string ChecksumName, byte[]? Checksum, IReadOnlyList<string> TrailerNames)
 {
     const int TrailerNamesMax = 8;
@@ -81,7 +81,7 @@ public sealed record BodyPromise(
 
 /// <summary>Reads a body in one pass, decoding aws-chunked framing, and verifies the declared length and digests at the
 /// end. Trust the data only after <see cref="ReadAsync"/> has returned 0.</summary>
-public sealed class SignedBody : IDisposable
+sealed class SignedBody : IDisposable
 {
     const int BufferBytes = 64 * 1024;
 

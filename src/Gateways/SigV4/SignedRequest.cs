@@ -5,7 +5,7 @@ namespace QuilActors.Gateways.SigV4;
 /// <param name="Path">Percent-encoded, without the query.</param>
 /// <param name="Query">Percent-encoded, without the question mark.</param>
 /// <param name="Headers">All values by lower-case name.</param>
-public sealed record SignedRequest(
+sealed record SignedRequest(
     string Method, string Path, string Query, IReadOnlyDictionary<string, string> Headers)
 {
     public string Header(string name) => Headers.GetValueOrDefault(name, "");

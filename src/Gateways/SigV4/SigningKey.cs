@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Gateways.SigV4;
 
 /// <summary>The AWS Signature Version 4 signing key, derived from a secret for one day, region and service.</summary>
-public sealed class SigningKey
+sealed class SigningKey
 {
     public const string Algorithm = "AWS4-HMAC-SHA256";
     const string Terminator = "aws4_request";
@@ -53,7 +53,7 @@ public sealed class SigningKey
 /// <param name="Date">yyyyMMdd.</param>
 /// <param name="Region">Where the request goes.</param>
 /// <param name="Service">s3 and others.</param>
-public readonly record struct CredentialScope(string Date, string Region, string Service)
+readonly record struct CredentialScope(string Date, string Region, string Service)
 {
     /// <summary>The default region of AWS clients.</summary>
     public const string FirstRegion = "us-east-1";

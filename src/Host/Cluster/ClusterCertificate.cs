@@ -10,7 +10,7 @@ namespace QuilActors.Host.Cluster;
 
 /// <summary>A machine's mutual TLS credentials. All machines of a node have certificates from one private authority,
 /// and trust only that authority.</summary>
-public sealed class ClusterCertificate : IDisposable
+sealed class ClusterCertificate : IDisposable
 {
     readonly X509Certificate2 _authority;
     readonly SslStreamCertificateContext _context;

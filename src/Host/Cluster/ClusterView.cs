@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host.Cluster;
 
 /// <summary>This machine's current view of the cluster and its leader. Thread-safe.</summary>
-public sealed class ClusterView
+sealed class ClusterView
 {
     readonly Lock _gate = new();
     readonly MoveLog _moves = new();

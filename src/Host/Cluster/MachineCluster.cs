@@ -21,7 +21,7 @@ namespace QuilActors.Host.Cluster;
 
 /// <summary>This machine's membership in its node's cluster. It lasts as long as the process, whichever machine leads,
 /// and rejoins automatically after being removed.</summary>
-public sealed class MachineCluster : IAsyncDisposable
+sealed class MachineCluster : IAsyncDisposable
 {
     static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 

@@ -8,7 +8,7 @@ namespace QuilActors.Host.Cluster;
 
 /// <summary>The admin API and dashboard of a standby machine. It stops before the node's own servers bind the same
 /// ports.</summary>
-public sealed class StandByServer : IAsyncDisposable
+sealed class StandByServer : IAsyncDisposable
 {
     readonly AdminPort _admin;
     readonly ILoggerFactory _logs;

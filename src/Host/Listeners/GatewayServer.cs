@@ -19,7 +19,7 @@ namespace QuilActors.Host;
 /// the listener.</param>
 /// <param name="Admin">The dashboard and the admin API.</param>
 /// <param name="Socket">Path of the unix socket of the admin API, mode 0600; empty for none.</param>
-public sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, string Socket)
+sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, string Socket)
 {
     /// <summary>The S3 endpoint's HTTPS listener; null for none.</summary>
     public GatewayTls? Tls { get; init; }
@@ -34,7 +34,7 @@ public sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, str
 
 /// <summary>The two HTTP servers of a node: S3 on the gateway port; dashboard, admin API, probes and metrics on the
 /// admin port and the unix socket. A path of one is never served by the other.</summary>
-public sealed class GatewayServer : IAsyncDisposable
+sealed class GatewayServer : IAsyncDisposable
 {
     readonly WebApplication? _s3;
     readonly AdminPort _admin;

@@ -10,7 +10,7 @@ using QuilActors.Host.Setup;
 namespace QuilActors.Host;
 
 /// <summary>An HTTPS listener of the gateway, the apps or the admin API.</summary>
-public sealed class GatewayTls
+sealed class GatewayTls
 {
     readonly ServerCertificates _certificates;
 

@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host;
 
 /// <summary>The log of a node: one JSON object per line with time, level, source and message.</summary>
-public sealed class NodeLog(TextWriter output) : ILogSink
+sealed class NodeLog(TextWriter output) : ILogSink
 {
     const int FramesMax = 12;
 

@@ -8,11 +8,11 @@ namespace QuilActors.Host.Net;
 /// <param name="IsCut">A partition: existing connections stall and new ones are refused.</param>
 /// <param name="Delay">Added to everything received from the peer.</param>
 /// <param name="LossPercent">Packet loss, simulated as a retransmission delay.</param>
-public readonly record struct LinkFault(bool IsCut, TimeSpan Delay, int LossPercent);
+readonly record struct LinkFault(bool IsCut, TimeSpan Delay, int LossPercent);
 
 /// <summary>Per-peer fault injection for test networks, set at run time by `quil lab`. Both ends get the same fault,
 /// and each delays what it receives.</summary>
-public sealed class LinkFaults
+sealed class LinkFaults
 {
     /// <summary>TCP's retransmission timeout.</summary>
     static readonly TimeSpan SentAgain = TimeSpan.FromMilliseconds(200);

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace QuilActors.Host.Net;
 
 /// <summary>Bounds of the TCP transport; docs/reference/protocol.md, section 2, has those of a connection.</summary>
-public sealed record TcpSettings
+sealed record TcpSettings
 {
     /// <summary>Inbound connections that are not upgraded yet; beyond this, one is evicted or refused.</summary>
     public int PendingHandshakesMax { get; init; } = 32;

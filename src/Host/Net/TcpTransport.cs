@@ -14,7 +14,7 @@ namespace QuilActors.Host.Net;
 
 /// <summary><see cref="ITransport"/> over TCP with Noise and yamux. Dispose ends all connections and waits for them.
 /// </summary>
-public sealed class TcpTransport : ITransport
+sealed class TcpTransport : ITransport
 {
     const int Backlog = 128;
 

@@ -12,12 +12,12 @@ namespace QuilActors.Host.Settings;
 /// <param name="Roles">Whether it may lead, work for the leader, or both.</param>
 /// <param name="Copies">How many machines store each blob, if the cluster has that many.</param>
 /// <param name="Certificate">Absolute path of the file with its key and certificate.</param>
-public sealed record ClusterSettings(
+sealed record ClusterSettings(
     IPEndPoint Listen, string? Host, IReadOnlyList<DnsEndPoint> Join, MachineDiscovery Discovery, string? Name,
     MachineRoles Roles, int Copies, string Certificate);
 
 /// <summary>How a machine finds the others.</summary>
-public enum MachineDiscovery
+enum MachineDiscovery
 {
     /// <summary>From the static list in <c>join</c>.</summary>
     Seeds,

@@ -2,12 +2,12 @@ using QuilActors.Hocon;
 
 namespace QuilActors.Host.Settings;
 
-public sealed record HgSettings(QuerySettings Query);
+sealed record HgSettings(QuerySettings Query);
 
 /// <summary>Budgets of one SPARQL query or update.</summary>
 /// <param name="Memory">In bytes, like <paramref name="Text"/>.</param>
 /// <param name="AtOnce">The maximum number of concurrent requests.</param>
-public sealed record QuerySettings(
+sealed record QuerySettings(
     TimeSpan Time, long Rows, long ResultRows, long Memory, int Text, TimeSpan Regex, int AtOnce);
 
 /// <summary>Reads <c>quil.hg</c>.</summary>

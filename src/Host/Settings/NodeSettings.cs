@@ -18,7 +18,7 @@ namespace QuilActors.Host.Settings;
 
 /// <summary>The validated settings of a node. The host passes each other project only the part it needs.</summary>
 /// <param name="Listing">The same settings as rows for display.</param>
-public sealed record NodeSettings(
+sealed record NodeSettings(
     IdentitySettings Node, JournalSettings Journal, P2pSettings P2p, VdfSettings Vdf, OsSettings Os,
     GatewaySettings Gateway, AdminSettings Admin, IReadOnlyList<ConfigEntryView> Listing, TopicsSettings Gossip,
     FilesSettings Files)
@@ -86,12 +86,12 @@ public sealed record NodeSettings(
 }
 
 /// <summary>The node's name, files and log level. All paths are absolute.</summary>
-public sealed record IdentitySettings(
+sealed record IdentitySettings(
     string Name, string Data, string KeyFile, string GenesisFile, string ClusterKeyFile, string AccessKeyFile,
     LogLevelSetting LogLevel);
 
 /// <summary>The lowest severity that is logged.</summary>
-public enum LogLevelSetting
+enum LogLevelSetting
 {
     Debug,
     Info,
@@ -101,13 +101,13 @@ public enum LogLevelSetting
 
 /// <summary>Where events are kept.</summary>
 /// <param name="Postgres">Used with <see cref="JournalStoreSetting.Postgres"/> only.</param>
-public sealed record JournalSettings(JournalStoreSetting Store, PostgresSettings Postgres)
+sealed record JournalSettings(JournalStoreSetting Store, PostgresSettings Postgres)
 {
     /// <summary>The retention rule for old frames.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
 }
 
-public enum JournalStoreSetting
+enum JournalStoreSetting
 {
     /// <summary>A file in the data folder, for one process.</summary>
     Sqlite,
@@ -118,14 +118,14 @@ public enum JournalStoreSetting
 
 /// <param name="Host">A name, an address, or the folder of a unix socket.</param>
 /// <param name="PasswordFile">Null if the server needs no password.</param>
-public sealed record PostgresSettings(
+sealed record PostgresSettings(
     string Host, int Port, string Database, string User, string? PasswordFile, PostgresTls Tls);
 
 /// <summary>The peer network.</summary>
 /// <param name="Bootstrap">Multiaddrs that end in <c>/p2p/&lt;id&gt;</c>.</param>
 /// <param name="PeersWanted">Discovery dials new peers while fewer than this are connected.</param>
 /// <param name="Security">Security protocols in order of preference.</param>
-public sealed record P2pSettings(
+sealed record P2pSettings(
     IPEndPoint Listen, IReadOnlyList<string> Bootstrap, int PeersMax, DiscoveryMode Discovery, int PeersWanted,
     IReadOnlyList<SecurityProtocol> Security)
 {
@@ -149,7 +149,7 @@ public sealed record P2pSettings(
 /// <param name="ProofWorkers">Threads for one proof once its squarings are done.</param>
 /// <param name="Path">The big-integer implementation.</param>
 /// <param name="Slice">Squarings that a prover does before it checks its mailbox.</param>
-public sealed record VdfSettings(
+sealed record VdfSettings(
     VdfProfile? Profile, uint? Difficulty, int Threads, int ProofWorkers, VdfPathSetting Path, int Slice,
     VdfVerifySettings Verify);
 
@@ -158,10 +158,10 @@ public sealed record VdfSettings(
 /// <param name="DiscriminantCache">The number of cached discriminants.</param>
 /// <param name="PeerBurst">Size of each peer's token bucket for deriving discriminants.</param>
 /// <param name="PeerRefill">The time in which that bucket gains one token.</param>
-public sealed record VdfVerifySettings(
+sealed record VdfVerifySettings(
     int Workers, int Mailbox, int DiscriminantCache, int PeerBurst, TimeSpan PeerRefill);
 
-public enum VdfPathSetting
+enum VdfPathSetting
 {
     Auto,
     Mpn,
@@ -169,9 +169,9 @@ public enum VdfPathSetting
 }
 
 /// <param name="Replicas">Accepted for compatibility (1 to 7) and unused.</param>
-public sealed record OsSettings(int Replicas);
+sealed record OsSettings(int Replicas);
 
-public sealed record FilesSettings(GarbageSettings Gc)
+sealed record FilesSettings(GarbageSettings Gc)
 {
     public QuotaSettings Quota { get; init; } = new(null, null);
 
@@ -179,13 +179,13 @@ public sealed record FilesSettings(GarbageSettings Gc)
 }
 
 /// <inheritdoc cref="Actors.Os.FilesQuota"/>
-public sealed record QuotaSettings(long? Bytes, long? Objects);
+sealed record QuotaSettings(long? Bytes, long? Objects);
 
 /// <param name="Grace">How long blocks of deleted and overwritten objects are kept for running downloads.</param>
-public sealed record GarbageSettings(TimeSpan Grace);
+sealed record GarbageSettings(TimeSpan Grace);
 
 /// <param name="Tls">Null disables HTTPS.</param>
-public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
+sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
 {
     /// <summary>If true, <see cref="Listen"/> is unused.</summary>
     internal bool IsPlainOff { get; init; }
@@ -213,20 +213,20 @@ public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
 /// <param name="CertificateFile">PEM with the chain; null uses a certificate from the local CA.</param>
 /// <param name="KeyFile">Null if the certificate file contains the key.</param>
 /// <param name="Names">Names for the local CA's certificate, in addition to loopback.</param>
-public sealed record TlsSettings(
+sealed record TlsSettings(
     IPEndPoint Listen, string? CertificateFile, string? KeyFile, IReadOnlyList<string> Names);
 
 /// <param name="Listen">Null: over WebSocket only.</param>
 /// <param name="Origins">Web origins that may open the WebSocket.</param>
 /// <param name="TlsListen">MQTT over TLS with the gateway's certificate; null disables it.</param>
-public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null)
+sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null)
 {
     internal int SubscriptionsMax { get; init; } = Protocols.Os.Mqtt.MqttLimits.SubscriptionsMax;
 }
 
 /// <param name="Socket">Absolute path of the unix socket, mode 0600.</param>
 /// <param name="AllowWrite">Enables changes to actors, the journal, shard placement and cluster machines.</param>
-public sealed record AdminSettings(IPEndPoint Listen, string Socket, string TokenFile, bool AllowWrite)
+sealed record AdminSettings(IPEndPoint Listen, string Socket, string TokenFile, bool AllowWrite)
 {
     internal bool TrustsNetworkTokens { get; init; }
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Admin;
 namespace QuilActors.Host.Settings;
 
 /// <summary>Lists the effective settings as rows of path, value and origin.</summary>
-public static class SettingsListing
+static class SettingsListing
 {
     /// <summary>The origin of a default value.</summary>
     public const string DefaultOrigin = "default";

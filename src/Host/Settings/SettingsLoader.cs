@@ -10,7 +10,7 @@ namespace QuilActors.Host.Settings;
 
 /// <summary>Reads the settings of a node: the embedded reference.conf, then files, then <c>--set</c> pairs. Reading
 /// continues after an error, so that one run reports all errors.</summary>
-public static class SettingsLoader
+static class SettingsLoader
 {
     /// <summary>The name of the lowest layer in messages.</summary>
     public const string ReferenceSource = "reference.conf";

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Comms;
 namespace QuilActors.Host.Setup;
 
 /// <summary>A key pair for the gateway: id <c>AKQA</c> + 16 base32 characters, secret 40 characters.</summary>
-public sealed record AccessKey(string AccessKeyId, string SecretAccessKey)
+sealed record AccessKey(string AccessKeyId, string SecretAccessKey)
 {
     const string Base32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

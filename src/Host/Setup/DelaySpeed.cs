@@ -8,7 +8,7 @@ namespace QuilActors.Host.Setup;
 /// <summary>The measured VDF speed of this machine.</summary>
 /// <param name="PerSecond">Squarings per second of one thread's processor time.</param>
 /// <param name="Bits">The discriminant size.</param>
-public readonly record struct DelaySpeed(double PerSecond, int Bits)
+readonly record struct DelaySpeed(double PerSecond, int Bits)
 {
     /// <summary>An upper bound on proving time as a fraction of squaring time.</summary>
     const double ProofShare = 0.15;

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace QuilActors.Host.Setup;
 
 /// <summary><c>devnet.json</c>: the node count and ports of a home's network.</summary>
-public sealed record DevnetFile(int NodeCount, int BasePort)
+sealed record DevnetFile(int NodeCount, int BasePort)
 {
     const string FileName = "devnet.json";
 

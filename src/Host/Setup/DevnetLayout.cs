@@ -5,7 +5,7 @@ namespace QuilActors.Host.Setup;
 /// <param name="Home">The folder that holds a folder per node; absolute.</param>
 /// <param name="NodeCount">1 to <see cref="NodesMax"/>.</param>
 /// <param name="BasePort">Gateway port of the first node; its admin port is the next one.</param>
-public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
+sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
 {
     public const int NodesMax = 7;
 
@@ -60,7 +60,7 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
 }
 
 /// <summary>One node of a local network; all ports on 127.0.0.1.</summary>
-public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int AdminPort, int P2pPort)
+sealed record NodeLayout(string Name, string Folder, int GatewayPort, int AdminPort, int P2pPort)
 {
     /// <summary>The Ed25519 seed of the node.</summary>
     public string KeyFile => Path.Combine(Folder, "node.key");

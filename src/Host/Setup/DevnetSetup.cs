@@ -8,7 +8,7 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>Creates a local network's keys, genesis and per-node settings. Existing keys and data are kept, so the
 /// network resumes where it stopped. A node whose key is lost is skipped.</summary>
-public static class DevnetSetup
+static class DevnetSetup
 {
     /// <param name="layout">Folders and ports.</param>
     /// <param name="hosts">Addresses of the nodes where each has a machine (or container) of its own: they then listen

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Detects port conflicts before startup.</summary>
-public static class FreePort
+static class FreePort
 {
     /// <param name="address">Where the node will listen.</param>
     /// <param name="port">Its port.</param>

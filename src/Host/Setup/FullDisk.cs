@@ -3,7 +3,7 @@ using QuilActors.Storage.Blobs;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Recognises disk-full errors.</summary>
-public static class FullDisk
+static class FullDisk
 {
     /// <summary>What to do about it.</summary>
     public const string Hint = "free space on it; a network that is up gives back what `quil fs rm` deletes";

@@ -9,7 +9,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Reads or makes the genesis that all nodes of a network share.</summary>
-public static class GenesisSetup
+static class GenesisSetup
 {
     /// <summary>2^2 shards: enough to see placement on a laptop, few enough that every frame challenges them all.
     /// </summary>

@@ -8,7 +8,7 @@ namespace QuilActors.Host.Setup;
 /// <summary>Stores the master key of all encrypted journals. Its slot holds a version, a passphrase flag, and the
 /// master key or its <see cref="PassphraseBox"/>, wrapped with a key derived from the node's seed. The nested wrapping
 /// distinguishes a wrong node key from a wrong passphrase.</summary>
-public static class Keystore
+static class Keystore
 {
     internal const string SlotId = "keystore";
     const string Setting = "quil.comms.passphrase-file";

@@ -6,7 +6,7 @@ namespace QuilActors.Host;
 /// <param name="what">Which listener, e.g. <c>gateway</c>.</param>
 /// <param name="address">Address and port, or path.</param>
 /// <param name="cause">What the system said.</param>
-public sealed class ListenerException(string what, string address, Exception cause)
+sealed class ListenerException(string what, string address, Exception cause)
     : Exception($"the {what} cannot listen on {address}: {Why(cause)}", cause)
 {
     /// <summary>Which listener.</summary>

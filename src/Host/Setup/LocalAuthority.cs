@@ -9,7 +9,7 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>A local certificate authority for gateways without a certificate. Clients get its certificate as a file; it
 /// is never added to a system trust store.</summary>
-public static class LocalAuthority
+static class LocalAuthority
 {
     const int Years = 20;
 

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Comms;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Self-tests for the native libraries.</summary>
-public static class NativeLibraries
+static class NativeLibraries
 {
     // RFC 8032, section 7.1, test 1.
     const string Seed = "9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60";

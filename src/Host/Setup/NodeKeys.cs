@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Reads or makes the key file of a node.</summary>
-public static class NodeKeys
+static class NodeKeys
 {
     /// <exception cref="SetupException">The file cannot be used.</exception>
     public static NodeIdentity ReadOrCreate(string name, string keyFile)

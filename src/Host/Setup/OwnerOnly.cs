@@ -4,7 +4,7 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>Restricts files and folders to their owner. They hold keys, and may hold unencrypted data, so
 /// other local users must not read them. On Windows, folders inherit their parent's permissions.</summary>
-public static class OwnerOnly
+static class OwnerOnly
 {
     const UnixFileMode FolderMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute

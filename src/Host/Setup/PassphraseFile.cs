@@ -3,7 +3,7 @@ using System.Text;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Reads a passphrase file or pipe, accepting byte order marks and any line endings.</summary>
-public static class PassphraseFile
+static class PassphraseFile
 {
     const int CharsMax = 4_096;
 

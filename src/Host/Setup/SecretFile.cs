@@ -7,7 +7,7 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>Files that hold secrets: mode 0600, written whole or not at all, refused when others can read them.
 /// </summary>
-public static class SecretFile
+static class SecretFile
 {
     static readonly string[] NeighbourKeys = ["cluster.key", "node.key", "../node.key", "../keys/cluster.key"];
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Host.Setup;
 
 /// <summary>Why a node cannot start.</summary>
-public enum SetupFault
+enum SetupFault
 {
     /// <summary>Settings, files or ports are not as they should be.</summary>
     Setup,
@@ -24,7 +24,7 @@ public enum SetupFault
 
 /// <summary>A problem with a node's machine or files. The message gives the cause, and <see cref="Hint"/> the
 /// remedy.</summary>
-public sealed class SetupException(string message, string hint, SetupFault fault = SetupFault.Setup)
+sealed class SetupException(string message, string hint, SetupFault fault = SetupFault.Setup)
     : Exception(message)
 {
     public string Hint { get; } = hint;

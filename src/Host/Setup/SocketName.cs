@@ -5,7 +5,7 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>Works around the limit of about 100 bytes on Unix socket paths with a temporary symlink to the folder. It
 /// can be disposed as soon as the socket is open.</summary>
-public sealed class SocketName : IDisposable
+sealed class SocketName : IDisposable
 {
     /// <summary>macOS allows 104 bytes including the terminating zero, Linux 108.</summary>
     const int BytesMax = 103;

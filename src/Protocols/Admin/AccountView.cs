@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Admin;
 
 /// <summary>The reward breakdown of one frame: a line of <c>GET /api/v1/earnings/explain</c>. A reverted frame and its
 /// replacement each have a line.</summary>
-public sealed record FrameAccountView
+sealed record FrameAccountView
 {
     public ulong Frame { get; init; }
 
@@ -49,7 +49,7 @@ public sealed record FrameAccountView
 }
 
 /// <summary>One prover's part of a frame. The scores are Q32.32.</summary>
-public sealed record ShareView
+sealed record ShareView
 {
     public Bytes32 Prover { get; init; }
 
@@ -91,10 +91,10 @@ public sealed record ShareView
 /// <param name="ShardId">Address of the shard.</param>
 /// <param name="Reason">E.g. <c>NoProof</c>, or why a proof was rejected.</param>
 /// <param name="IsRejected">True if this node rejected a proof; false if none arrived.</param>
-public sealed record ProofFaultView(Bytes32 Prover, string Name, Bytes32 ShardId, string Reason, bool IsRejected);
+sealed record ProofFaultView(Bytes32 Prover, string Name, Bytes32 ShardId, string Reason, bool IsRejected);
 
 /// <param name="Name">E.g. <c>v2.1</c>.</param>
 /// <param name="Paid">By address; null where the journal does not have what the formula needs.</param>
-public sealed record ProfileView(string Name, IReadOnlyList<PaidView>? Paid);
+sealed record ProfileView(string Name, IReadOnlyList<PaidView>? Paid);
 
-public sealed record PaidView(Bytes32 Prover, UInt128 Units);
+sealed record PaidView(Bytes32 Prover, UInt128 Units);

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>An actor and, down to the asked depth, its children: <c>GET /api/v1/actors</c>.</summary>
-public sealed record ActorView
+sealed record ActorView
 {
     /// <summary>From the root, e.g. <c>/user/net</c>.</summary>
     public required string Path { get; init; }
@@ -48,20 +48,20 @@ public sealed record ActorView
 /// <param name="HandlingP99Microseconds">99th percentile of handling time.</param>
 /// <param name="WaitingP50Microseconds">Median time in the mailbox.</param>
 /// <param name="WaitingP99Microseconds">99th percentile of time in the mailbox.</param>
-public sealed record ActorTimesView(
+sealed record ActorTimesView(
     double CpuSeconds, double HandlingP50Microseconds, double HandlingP99Microseconds, double WaitingP50Microseconds,
     double WaitingP99Microseconds);
 
 /// <summary>A page of actors without their children: <c>GET /api/v1/actors/list</c>.</summary>
 /// <param name="Items">In the order asked for.</param>
 /// <param name="Next">The <c>after</c> of the next page; null after the last.</param>
-public sealed record ActorPageView(IReadOnlyList<ActorView> Items, string? Next);
+sealed record ActorPageView(IReadOnlyList<ActorView> Items, string? Next);
 
 /// <summary>The answer of a change: <c>POST /api/v1/actors/stop|restart|suspend|resume|tell</c>.</summary>
 /// <param name="Path">The actor's path.</param>
 /// <param name="Action">The requested action.</param>
 /// <param name="Done">False if the actor was asked to stop but has not stopped yet.</param>
-public sealed record ActorActionView(string Path, string Action, bool Done)
+sealed record ActorActionView(string Path, string Action, bool Done)
 {
     /// <summary>What became of a text or a number that was sent: <c>replied</c>, <c>unhandled</c>,
     /// <c>undelivered</c>, or <c>no-reply</c> if none of these happened within a second.</summary>
@@ -82,15 +82,15 @@ static class TellOutcomes
 /// <param name="Number">A 64-bit integer message.</param>
 /// <param name="Signal"><c>poison-pill</c> stops the actor after its queued messages; <c>kill</c> fails it as if a
 /// handler had thrown.</param>
-public sealed record TellRequest(string? Text, long? Number, string? Signal);
+sealed record TellRequest(string? Text, long? Number, string? Signal);
 
 /// <param name="Type">Class of the exception.</param>
 /// <param name="Message">Its first line.</param>
 /// <param name="At">The time of the failure; null if unknown.</param>
-public sealed record FailureView(string Type, string Message, Instant? At);
+sealed record FailureView(string Type, string Message, Instant? At);
 
 /// <summary>All that is known of one actor: <c>GET /api/v1/actors/inspect</c>.</summary>
-public sealed record ActorDetailView
+sealed record ActorDetailView
 {
     public required ActorView Actor { get; init; }
 
@@ -118,7 +118,7 @@ public sealed record ActorDetailView
     public string Busy { get; init; } = "";
 }
 
-public sealed record NamedValue(string Name, string Value);
+sealed record NamedValue(string Name, string Value);
 
 /// <summary>A group of similar dead letters: an item of <c>GET /api/v1/deadletters</c>, newest first.</summary>
 /// <param name="Class">Shutdown, StaleIncarnation, UnknownPath, Unhandled or Dropped.</param>
@@ -127,7 +127,7 @@ public sealed record NamedValue(string Name, string Value);
 /// <param name="Type">Class of the message.</param>
 /// <param name="Count">How many of this kind.</param>
 /// <param name="LastAt">The newest of them.</param>
-public sealed record DeadLetterView(
+sealed record DeadLetterView(
     string Class, string Recipient, string Sender, string Type, ulong Count, Instant LastAt);
 
 /// <summary>One dead letter: a line of <c>GET /api/v1/deadletters?follow</c>.</summary>
@@ -136,7 +136,7 @@ public sealed record DeadLetterView(
 /// <param name="Sender">Path, may be empty.</param>
 /// <param name="Type">Class of the message.</param>
 /// <param name="At">When.</param>
-public sealed record DeadLetterLine(string Class, string Recipient, string Sender, string Type, Instant At);
+sealed record DeadLetterLine(string Class, string Recipient, string Sender, string Type, Instant At);
 
 /// <summary>One message of a traced actor: a line of <c>GET /api/v1/actors/trace</c>.</summary>
 /// <param name="At">When its receiver began to handle it.</param>
@@ -146,7 +146,7 @@ public sealed record DeadLetterLine(string Class, string Recipient, string Sende
 /// <param name="Type">Class of the message.</param>
 /// <param name="Text">The message in one line; secrets read <c>&lt;redacted&gt;</c>.</param>
 /// <param name="Skipped">Messages not shown so far, beyond the limit per second.</param>
-public sealed record TraceLine(
+sealed record TraceLine(
     Instant At, string Direction, string Sender, string Receiver, string Type, string Text, long Skipped);
 
 /// <summary>One line of the node's log: <c>GET /api/v1/logs</c>.</summary>
@@ -155,4 +155,4 @@ public sealed record TraceLine(
 /// <param name="Source">The actor's path or another name.</param>
 /// <param name="Message">The text.</param>
 /// <param name="Cause">The exception with its stack trace; null if none.</param>
-public sealed record LogLine(Instant Time, string Level, string Source, string Message, string? Cause);
+sealed record LogLine(Instant Time, string Level, string Source, string Message, string? Cause);

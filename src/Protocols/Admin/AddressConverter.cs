@@ -10,7 +10,7 @@ sealed class BadAddressException(string message) : JsonException(message);
 
 /// <summary>Reads an address with a checksum or in hex, and writes hex. It is public so that other programs can
 /// generate serializers for the requests.</summary>
-public sealed class AddressConverter : JsonConverter<Bytes32?>
+sealed class AddressConverter : JsonConverter<Bytes32?>
 {
     public override Bytes32? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         => reader.GetString() is not { } text ? null

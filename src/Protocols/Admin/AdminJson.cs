@@ -77,4 +77,4 @@ namespace QuilActors.Protocols.Admin;
 [JsonSerializable(typeof(SessionRequest))]
 [JsonSerializable(typeof(SessionView))]
 [JsonSerializable(typeof(DashboardLinkView))]
-public sealed partial class AdminJson : JsonSerializerContext;
+sealed partial class AdminJson : JsonSerializerContext;

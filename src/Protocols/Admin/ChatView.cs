@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Name">The name, with a prefix of the node's key if it is ambiguous.</param>
 /// <param name="IsHere">Whether its node is connected to this one.</param>
 /// <param name="SafetyNumber">Null for this node itself.</param>
-public sealed record PersonView(
+sealed record PersonView(
     string Name, string Address, bool IsHere, bool IsAdmin, Trust Trust, string? SafetyNumber);
 
 /// <summary>A node or a group that this node can talk to, or has talked to.</summary>
@@ -19,12 +19,12 @@ public sealed record PersonView(
 /// <param name="Waiting">The count of undelivered outgoing messages.</param>
 /// <param name="Epoch">The key epoch, for a group that has a key.</param>
 /// <param name="Trouble">Why delivery is stalled.</param>
-public sealed record ConversationView(
+sealed record ConversationView(
     Bytes32 Id, string Name, bool IsGroup, Route Route, IReadOnlyList<PersonView> People, long Last, long Unread,
     int Waiting, uint? Epoch, string? Trouble);
 
 /// <param name="IsWaiting">Whether this is an undelivered outgoing message.</param>
-public sealed record ChatLineView(
+sealed record ChatLineView(
     long Number, LineKind Kind, Route Route, Instant At, string From, string Text, bool IsWaiting);
 
 /// <summary>The body of every POST under /api/v1/chat.</summary>
@@ -32,7 +32,7 @@ public sealed record ChatLineView(
 /// <param name="Text">A message, or a safety number.</param>
 /// <param name="Line">The number of the newest message that the user has read.</param>
 /// <param name="ByMajority">For a new group: whether membership changes need a majority vote.</param>
-public sealed record ChatRequest(
+sealed record ChatRequest(
     string? With = null, string? Text = null, Route? Route = null, IReadOnlyList<string>? Members = null,
     long? Line = null, bool ByMajority = false);
 
@@ -45,4 +45,4 @@ public sealed record ChatRequest(
 [JsonSerializable(typeof(ItemList<ConversationView>), TypeInfoPropertyName = "Conversations")]
 [JsonSerializable(typeof(ItemList<ChatLineView>), TypeInfoPropertyName = "Lines")]
 [JsonSerializable(typeof(ChatRequest))]
-public sealed partial class ChatJson : JsonSerializerContext;
+sealed partial class ChatJson : JsonSerializerContext;

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>How the members agree on frames: <c>GET /api/v1/consensus</c>.</summary>
-public sealed record ConsensusView
+sealed record ConsensusView
 {
     public ulong Head { get; init; }
 
@@ -28,17 +28,17 @@ public sealed record ConsensusView
 /// <param name="Prover">Consensus address.</param>
 /// <param name="Name">The node's name; empty if unknown.</param>
 /// <param name="OpensMilliseconds">When its slot opens, relative to the head's timestamp.</param>
-public sealed record LeaderView(Bytes32 Prover, string Name, int OpensMilliseconds);
+sealed record LeaderView(Bytes32 Prover, string Name, int OpensMilliseconds);
 
 /// <param name="Prover">Who made it.</param>
 /// <param name="Name">The node's name; empty if unknown.</param>
 /// <param name="Position">The prover's position in the leader order, from 0; null if no longer known.</param>
 /// <param name="SpacingMilliseconds">The time since the parent's timestamp.</param>
-public sealed record RoundView(ulong Frame, Bytes32 Prover, string Name, int? Position, long SpacingMilliseconds);
+sealed record RoundView(ulong Frame, Bytes32 Prover, string Name, int? Position, long SpacingMilliseconds);
 
 /// <summary>The state of finality voting: the justified checkpoint, which over two thirds voted for, and the final one,
 /// which no reorganisation can undo.</summary>
-public sealed record VotesView
+sealed record VotesView
 {
     public ulong Final { get; init; }
 
@@ -70,11 +70,11 @@ public sealed record VotesView
 /// <param name="Prover">The prover of its last frame.</param>
 /// <param name="Name">That node's name; empty if unknown.</param>
 /// <param name="PreferredBy">Releases of Quilibrium that would follow it: <c>v2.0.1</c>, <c>v2.1</c>.</param>
-public sealed record ForkView(
+sealed record ForkView(
     ulong From, ulong To, Bytes32 Selector, Bytes32 Prover, string Name, IReadOnlyList<string> PreferredBy);
 
 /// <param name="Undone">Frames that left the chain.</param>
 /// <param name="Applied">Frames that came in their place.</param>
 /// <param name="Head">Number of the new head.</param>
 /// <param name="Selector">The new head's selector.</param>
-public sealed record ReorgView(Instant At, int Undone, int Applied, ulong Head, Bytes32 Selector);
+sealed record ReorgView(Instant At, int Undone, int Applied, ulong Head, Bytes32 Selector);

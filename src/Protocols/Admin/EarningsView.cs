@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Admin;
 
 /// <summary>What this node earned: <c>GET /api/v1/earnings</c> and the event <c>earning</c>. Every number of the
 /// formula earn = floor(score x emission / all scores) is here, as the ledger's journal has it.</summary>
-public sealed record EarningsView
+sealed record EarningsView
 {
     public Bytes32 Address { get; init; }
 
@@ -60,10 +60,10 @@ public sealed record EarningsView
 /// <param name="Name">E.g. <c>storage</c>.</param>
 /// <param name="Detail">What was multiplied, e.g. <c>4 x 20.0 MiB x 1.00</c>.</param>
 /// <param name="Score">Q32.32.</param>
-public sealed record ScoreTermView(string Name, string Detail, UInt128 Score);
+sealed record ScoreTermView(string Name, string Detail, UInt128 Score);
 
 /// <summary>One frame's reward: an item of <c>GET /api/v1/earnings/history</c>, oldest first.</summary>
-public sealed record EarningEntryView
+sealed record EarningEntryView
 {
     public ulong Frame { get; init; }
 

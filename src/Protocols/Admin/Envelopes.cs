@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>Every list answer: <c>{"items":[..]}</c>.</summary>
-public sealed record ItemList<T>(IReadOnlyList<T> Items);
+sealed record ItemList<T>(IReadOnlyList<T> Items);
 
 /// <summary>One server-sent event of <c>GET /api/v1/events</c>: the id and the type are also the SSE fields of the same
 /// names, the data line is <see cref="Data"/> alone.</summary>
 /// <param name="Id">Rises by one per event of the node; a reader that reconnects sends it as Last-Event-ID.</param>
 /// <param name="Type">One of <see cref="AdminEvents"/>.</param>
 /// <param name="Data">The JSON of the type's record.</param>
-public sealed record EventEnvelope(ulong Id, string Type, JsonElement Data);
+sealed record EventEnvelope(ulong Id, string Type, JsonElement Data);
 
 /// <summary>The event types.</summary>
-public static class AdminEvents
+static class AdminEvents
 {
     /// <summary>Data: <see cref="NodeStatus"/>. At most 4 per second.</summary>
     public const string Overview = "overview";
@@ -44,13 +44,13 @@ public static class AdminEvents
 /// <param name="Peer">Base58 peer id.</param>
 /// <param name="Connected">False if the peer disconnected.</param>
 /// <param name="At">When this node saw it.</param>
-public sealed record PeerEvent(string Peer, bool Connected, Instant At);
+sealed record PeerEvent(string Peer, bool Connected, Instant At);
 
 /// <summary>The answer of <c>/healthz</c>.</summary>
 /// <param name="Ready">The node can serve.</param>
 /// <param name="Reasons">Why not.</param>
 /// <param name="Phase">The node's phase.</param>
-public sealed record HealthView(bool Ready, IReadOnlyList<string> Reasons, NodePhase Phase)
+sealed record HealthView(bool Ready, IReadOnlyList<string> Reasons, NodePhase Phase)
 {
     /// <summary>Faults and warnings, with their remedies.</summary>
     public IReadOnlyList<HealthIssue> Issues { get; init; } = [];
@@ -60,15 +60,15 @@ public sealed record HealthView(bool Ready, IReadOnlyList<string> Reasons, NodeP
 /// <param name="Path">E.g. <c>quil.gateway.port</c>.</param>
 /// <param name="Value">As HOCON renders it; secrets are paths of files, never values.</param>
 /// <param name="Origin">File and line, or <c>default</c>.</param>
-public sealed record ConfigEntryView(string Path, string Value, string Origin);
+sealed record ConfigEntryView(string Path, string Value, string Origin);
 
 /// <summary>The one-time token that a browser swaps for a session: body of <c>POST /api/v1/session</c>.</summary>
-public sealed record SessionRequest(string Token);
+sealed record SessionRequest(string Token);
 
 /// <param name="Csrf">To be sent as header x-quil-csrf with every request that changes something.</param>
 /// <param name="AllowWrite">Whether this node lets its actors be changed.</param>
 /// <param name="HasCluster">Whether the node is a cluster; see <c>GET /api/v1/cluster</c>.</param>
-public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster = false)
+sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster = false)
 {
     /// <summary>Of the admin token that has just opened it.</summary>
     public string? Scope { get; init; }
@@ -81,14 +81,14 @@ public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster =
 /// <param name="Url">With the token in its fragment.</param>
 /// <param name="Token">The token alone.</param>
 /// <param name="Expires">When the token expires.</param>
-public sealed record DashboardLinkView(string Url, string Token, Instant Expires);
+sealed record DashboardLinkView(string Url, string Token, Instant Expires);
 
 /// <summary>A group of related admin commands: an item of <c>GET /api/v1/palettes</c>.</summary>
 /// <param name="Name">One word, e.g. <c>actor</c>.</param>
-public sealed record PaletteView(string Name, IReadOnlyList<PaletteCommandView> Commands);
+sealed record PaletteView(string Name, IReadOnlyList<PaletteCommandView> Commands);
 
 /// <param name="Verbs">The `quil` commands that use the route.</param>
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Route">E.g. <c>/api/v1/actors</c>.</param>
 /// <param name="Allowed">False if the route needs --allow-write and the node runs without it.</param>
-public sealed record PaletteCommandView(string Verbs, string Method, string Route, bool Allowed);
+sealed record PaletteCommandView(string Verbs, string Method, string Route, bool Allowed);

@@ -1,20 +1,20 @@
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The body of every error response.</summary>
-public sealed record ErrorView(ErrorDetail Error);
+sealed record ErrorView(ErrorDetail Error);
 
 /// <param name="Code">A machine-readable code from <see cref="AdminErrors"/>.</param>
 /// <param name="Message">A one-line, human-readable cause.</param>
 /// <param name="Hint">What to do; may be empty.</param>
 /// <param name="TraceId">Also in the header x-quil-trace-id and in the log.</param>
-public sealed record ErrorDetail(string Code, string Message, string Hint, string TraceId)
+sealed record ErrorDetail(string Code, string Message, string Hint, string TraceId)
 {
     /// <summary>The budget that a query exceeded; omitted for other errors.</summary>
     public string? Budget { get; init; }
 }
 
 /// <summary>The error codes of the admin API and the exit codes that the command line gives them.</summary>
-public static class AdminErrors
+static class AdminErrors
 {
     public const string BadRequest = "bad-request";
     public const string NotFound = "not-found";

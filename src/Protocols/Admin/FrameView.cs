@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A data frame: <c>GET /api/v1/frames/..</c> and the event <c>frame</c>.</summary>
-public sealed record FrameView
+sealed record FrameView
 {
     public ulong Number { get; init; }
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The journal of a node and a page of its streams: <c>GET /api/v1/journal</c>.</summary>
-public sealed record JournalView
+sealed record JournalView
 {
     /// <summary>Streams in the order of their ids.</summary>
     public IReadOnlyList<StreamView> Items { get; init; } = [];
@@ -30,10 +30,10 @@ public sealed record JournalView
 /// <param name="IsOpen">The store gets no such calls for now.</param>
 /// <param name="Failures">Failures in a row.</param>
 /// <param name="LastError">What the last failed call said; empty if none failed.</param>
-public sealed record BreakerView(string Store, string Kind, bool IsOpen, long Failures, string LastError);
+sealed record BreakerView(string Store, string Kind, bool IsOpen, long Failures, string LastError);
 
 /// <summary>One event stream.</summary>
-public sealed record StreamView
+sealed record StreamView
 {
     /// <summary>The persistence id.</summary>
     public required string Id { get; init; }
@@ -60,7 +60,7 @@ public sealed record StreamView
 /// <summary>A page of one stream: <c>GET /api/v1/journal/events</c>.</summary>
 /// <param name="Items">In the order of their numbers.</param>
 /// <param name="Next">The <c>from</c> of the next page; null after the last.</param>
-public sealed record JournalPageView(IReadOnlyList<JournalEventView> Items, long? Next);
+sealed record JournalPageView(IReadOnlyList<JournalEventView> Items, long? Next);
 
 /// <summary>One stored event.</summary>
 /// <param name="Number">1, 2, 3 .. per stream.</param>
@@ -70,7 +70,7 @@ public sealed record JournalPageView(IReadOnlyList<JournalEventView> Items, long
 /// <param name="Writer">The incarnation of the actor that wrote it.</param>
 /// <param name="Tags">The event's tags, if any.</param>
 /// <param name="Text">The event in one line; secrets read <c>&lt;redacted&gt;</c>.</param>
-public sealed record JournalEventView(
+sealed record JournalEventView(
     long Number, Instant At, string Manifest, int Bytes, string Writer, IReadOnlyList<string> Tags, string Text);
 
 /// <summary>What the check of one stream found: a line of <c>GET /api/v1/journal/verify</c>.</summary>
@@ -79,7 +79,7 @@ public sealed record JournalEventView(
 /// <param name="Faults">What is wrong; none: the stream can be replayed.</param>
 /// <param name="Gaps">Numbers that are missing between others: events that were refused when they were written.
 /// </param>
-public sealed record JournalCheckView(string Id, long Events, IReadOnlyList<string> Faults, long Gaps);
+sealed record JournalCheckView(string Id, long Events, IReadOnlyList<string> Faults, long Gaps);
 
 /// <summary>What an actor's state was: <c>GET /api/v1/journal/replay</c>.</summary>
 /// <param name="Id">The persistence id.</param>
@@ -89,13 +89,13 @@ public sealed record JournalCheckView(string Id, long Events, IReadOnlyList<stri
 /// <param name="Type">Class of the actor.</param>
 /// <param name="Inspectable">Whether the actor exposes its state.</param>
 /// <param name="State">The actor's state as named values.</param>
-public sealed record ReplayedStateView(
+sealed record ReplayedStateView(
     string Id, long Number, long Snapshot, long Events, string Type, bool Inspectable,
     IReadOnlyList<NamedValue> State);
 
 /// <summary>One event or snapshot as it leaves a journal and enters another: a line of
 /// <c>GET /api/v1/journal/export</c> and of the body of <c>POST /api/v1/journal/import</c>.</summary>
-public sealed record JournalRecord
+sealed record JournalRecord
 {
     /// <summary>The persistence id.</summary>
     public required string Id { get; init; }
@@ -129,7 +129,7 @@ public sealed record JournalRecord
 /// <param name="Events">Events that were stored.</param>
 /// <param name="Snapshots">Snapshots that were stored.</param>
 /// <param name="Known">Events and snapshots that were there already.</param>
-public sealed record ImportedView(long Events, long Snapshots, long Known);
+sealed record ImportedView(long Events, long Snapshots, long Known);
 
 /// <summary>A stored snapshot: an item of <c>GET /api/v1/snapshots</c>.</summary>
 /// <param name="Id">The persistence id.</param>
@@ -137,4 +137,4 @@ public sealed record ImportedView(long Events, long Snapshots, long Known);
 /// <param name="At">When it was made.</param>
 /// <param name="Manifest">Names the type of the state.</param>
 /// <param name="Bytes">The payload size.</param>
-public sealed record SnapshotView(string Id, long Number, Instant At, string Manifest, long Bytes);
+sealed record SnapshotView(string Id, long Number, Instant At, string Manifest, long Bytes);

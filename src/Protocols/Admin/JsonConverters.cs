@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>Amounts and scores as decimal strings: JSON numbers lose digits above 2^53 in most readers.</summary>
-public sealed class UnitsConverter : JsonConverter<UInt128>
+sealed class UnitsConverter : JsonConverter<UInt128>
 {
     public override UInt128 Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         => UInt128.TryParse(reader.GetString(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
@@ -18,7 +18,7 @@ public sealed class UnitsConverter : JsonConverter<UInt128>
 }
 
 /// <summary>Hashes, selectors and addresses as 64 lower-case hex digits.</summary>
-public sealed class HexConverter : JsonConverter<Bytes32>
+sealed class HexConverter : JsonConverter<Bytes32>
 {
     public override Bytes32 Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         => Bytes32.TryParse(reader.GetString(), out var value)
@@ -30,7 +30,7 @@ public sealed class HexConverter : JsonConverter<Bytes32>
 }
 
 /// <summary>Times as RFC 3339 in UTC with milliseconds, e.g. <c>2026-01-31T23:59:59.123Z</c>.</summary>
-public sealed class InstantConverter : JsonConverter<Instant>
+sealed class InstantConverter : JsonConverter<Instant>
 {
     const string Format = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>Which of an identity's keys a node holds.</summary>
-public enum KeyHolding
+enum KeyHolding
 {
     Nothing,
     RecoveryKey,
@@ -13,7 +13,7 @@ public enum KeyHolding
 }
 
 /// <summary>An identity's succession status on the chain.</summary>
-public enum KeyStanding
+enum KeyStanding
 {
     /// <summary>The node has not caught up with the chain.</summary>
     Unknown,
@@ -24,7 +24,7 @@ public enum KeyStanding
 }
 
 /// <summary>An identity: an item of <c>GET /api/v1/keys</c>, and the answer to each change.</summary>
-public sealed record KeyView(string Address, KeyHolding Held, KeyStanding Standing)
+sealed record KeyView(string Address, KeyHolding Held, KeyStanding Standing)
 {
     public Instant? Created { get; init; }
 
@@ -51,13 +51,13 @@ public sealed record KeyView(string Address, KeyHolding Held, KeyStanding Standi
 
 /// <summary>Body of <c>POST /api/v1/keys/backup</c>.</summary>
 /// <param name="To">The X25519 key to encrypt the response to.</param>
-public sealed record KeyExportRequest(Bytes32? To, bool RecoveryOnly);
+sealed record KeyExportRequest(Bytes32? To, bool RecoveryOnly);
 
 /// <summary>A <c>HeldIdentity</c>, encrypted to its recipient.</summary>
-public sealed record SealedKeyView(byte[]? Box);
+sealed record SealedKeyView(byte[]? Box);
 
 /// <summary>The output of <c>quil key backup</c> and <c>quil key verify</c>.</summary>
-public sealed record KeyBackupView(string File, string Address, KeyHolding Held);
+sealed record KeyBackupView(string File, string Address, KeyHolding Held);
 
 /// <summary>As <see cref="AdminJson"/>, for identities.</summary>
 [JsonSourceGenerationOptions(
@@ -69,4 +69,4 @@ public sealed record KeyBackupView(string File, string Address, KeyHolding Held)
 [JsonSerializable(typeof(KeyExportRequest))]
 [JsonSerializable(typeof(SealedKeyView))]
 [JsonSerializable(typeof(KeyBackupView))]
-public sealed partial class KeyJson : JsonSerializerContext;
+sealed partial class KeyJson : JsonSerializerContext;

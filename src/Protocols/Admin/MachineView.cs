@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A machine in a node's cluster: an item of <c>GET /api/v1/cluster</c>.</summary>
-public sealed record MachineView
+sealed record MachineView
 {
     public required string Name { get; init; }
 
@@ -39,4 +39,4 @@ public sealed record MachineView
 
 /// <summary>Names a machine: <c>POST /api/v1/cluster/leave</c> and <c>/down</c>, and what they answer.</summary>
 /// <param name="Machine">The machine's name; null means the one that receives the request.</param>
-public sealed record MachineRequest(string? Machine);
+sealed record MachineRequest(string? Machine);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The network's membership: the response to <c>GET /api/v1/members</c> and each POST under it.</summary>
-public sealed record MembersView
+sealed record MembersView
 {
     /// <summary>This node's target state: <c>Member</c>, <c>Away</c> or <c>Out</c>.</summary>
     public string Aim { get; init; } = "";
@@ -39,10 +39,10 @@ public sealed record MembersView
 }
 
 /// <summary>At frame <paramref name="From"/> all active members except these are evicted.</summary>
-public sealed record RecoveryView(ulong From, IReadOnlyList<Bytes32> Members);
+sealed record RecoveryView(ulong From, IReadOnlyList<Bytes32> Members);
 
 /// <summary>A current or former member, or an applicant.</summary>
-public sealed record MemberView
+sealed record MemberView
 {
     /// <summary>The node's name; empty if unknown.</summary>
     public string Name { get; init; } = "";
@@ -85,4 +85,4 @@ public sealed record MemberView
 
 /// <summary>Body of <c>POST /api/v1/members/admit</c>.</summary>
 /// <param name="Who">Public key or address of somebody who wants to join.</param>
-public sealed record AdmitRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? Who);
+sealed record AdmitRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? Who);

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Waiting">This node's boxes that await a batch. Always 0 for an admin token of the network.</param>
 /// <param name="Dropped">This node's boxes that found no batch. Always 0 for such a token.</param>
 /// <param name="Differing">Members whose settings or view of the membership differ.</param>
-public sealed record MixView(
+sealed record MixView(
     string Run, string Phase, string? Reason, string? Hint, ulong? Epoch, IReadOnlyList<string> Committee,
     long RoundMs, int Slots, int SlotsEach, int FilledSlots, int AnonymitySet, MixBatchView? LastBatch, long Mixed,
     long Aborted, string? LastAbort, int Waiting, long Dropped, IReadOnlyList<string> Missing,
@@ -19,14 +19,14 @@ public sealed record MixView(
 }
 
 /// <param name="Abort">Null when it was mixed.</param>
-public sealed record MixBatchView(
+sealed record MixBatchView(
     long Number, string? Abort, long TookMs, IReadOnlyList<string> Mixers, bool Unchecked, int DamagedSlots);
 
-public sealed record MixBlameView(long Batch, string Member, string Offence);
+sealed record MixBlameView(long Batch, string Member, string Offence);
 
 /// <summary>JSON serialisation for the mixnet, with the conventions of <see cref="AdminJson"/>.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(MixView))]
-public sealed partial class MixJson : JsonSerializerContext;
+sealed partial class MixJson : JsonSerializerContext;

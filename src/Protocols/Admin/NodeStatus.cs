@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The phases of a node, as <c>quil status</c> names them.</summary>
-public enum NodePhase
+enum NodePhase
 {
     /// <summary>Actors are being started.</summary>
     Starting,
@@ -29,7 +29,7 @@ public enum NodePhase
 }
 
 /// <summary>A node's status: <c>GET /api/v1/status</c> and the event <c>overview</c>.</summary>
-public sealed record NodeStatus
+sealed record NodeStatus
 {
     public required string Name { get; init; }
 
@@ -145,12 +145,12 @@ public sealed record NodeStatus
 /// <param name="Selector">Names the frame everywhere.</param>
 /// <param name="Lag">The number of frames between it and the head.</param>
 /// <param name="Reason">Why finality is stalled and which members it awaits; empty if it is not stalled.</param>
-public sealed record FinalityView(ulong Number, Bytes32 Selector, ulong Lag, string Reason);
+sealed record FinalityView(ulong Number, Bytes32 Selector, ulong Lag, string Reason);
 
 /// <summary>How many peers of a topic or one-bit mask this node exchanges messages with.</summary>
 /// <param name="Peers">In its mesh.</param>
 /// <param name="Subscribers">Connected subscribers, including mesh peers.</param>
-public sealed record MeshSize(string Key, int Peers, int Subscribers);
+sealed record MeshSize(string Key, int Peers, int Subscribers);
 
 /// <summary>The newest frame of the heaviest branch.</summary>
 /// <param name="Number">Frame number.</param>
@@ -158,11 +158,11 @@ public sealed record MeshSize(string Key, int Peers, int Subscribers);
 /// <param name="Timestamp">The timestamp set by the leader.</param>
 /// <param name="Leader">Consensus address of the prover.</param>
 /// <param name="LeaderName">Name of the node where it is known (its own or a devnet neighbour's), else empty.</param>
-public sealed record HeadView(
+sealed record HeadView(
     ulong Number, Bytes32 Selector, Instant Timestamp, Bytes32 Leader, string LeaderName);
 
 /// <summary>The progress of the data clock's VDF.</summary>
-public sealed record VdfStatus
+sealed record VdfStatus
 {
     /// <summary>Consensus profile, e.g. <c>devnet</c>.</summary>
     public required string Profile { get; init; }

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>An item of <c>GET /api/v1/buckets</c>.</summary>
-public sealed record BucketView(string Name, Instant Created)
+sealed record BucketView(string Name, Instant Created)
 {
     /// <summary>Enabled or Suspended; null where versions were never kept.</summary>
     public string? Versioning { get; init; }
@@ -19,10 +19,10 @@ public sealed record BucketView(string Name, Instant Created)
 }
 
 /// <summary>What <c>POST /api/v1/storage/expire</c> deleted.</summary>
-public sealed record ExpiredView(long Versions, long Uploads);
+sealed record ExpiredView(long Versions, long Uploads);
 
 /// <summary>An item of <c>GET /api/v1/objects</c>, and the answer to a stored object.</summary>
-public sealed record ObjectView
+sealed record ObjectView
 {
     public required string Bucket { get; init; }
 
@@ -66,7 +66,7 @@ public sealed record ObjectView
 }
 
 /// <summary>A page of objects. For the next page, pass <paramref name="Next"/> as <c>after</c>.</summary>
-public sealed record ObjectListView(
+sealed record ObjectListView(
     IReadOnlyList<ObjectView> Items, IReadOnlyList<string> Prefixes, bool IsTruncated, string Next)
 {
     /// <summary>For <c>GET /api/v1/versions</c>: also pass this as <c>afterVersion</c> for the next page.</summary>
@@ -74,7 +74,7 @@ public sealed record ObjectListView(
 }
 
 /// <summary>Where an object is stored: <c>GET /api/v1/object?bucket=&amp;key=&amp;stat</c>.</summary>
-public sealed record ObjectStatView
+sealed record ObjectStatView
 {
     public required ObjectView Object { get; init; }
 
@@ -92,7 +92,7 @@ public sealed record ObjectStatView
 /// <param name="ShardId">The shard of the vertex.</param>
 /// <param name="Holders">Consensus addresses of the members known to hold it.</param>
 /// <param name="HolderNames">Their names, empty where unknown; same order.</param>
-public sealed record BlockView(
+sealed record BlockView(
     uint Number, Bytes32 Address, uint Size, uint ShardId, IReadOnlyList<Bytes32> Holders,
     IReadOnlyList<string> HolderNames)
 {
@@ -103,4 +103,4 @@ public sealed record BlockView(
 /// <param name="Id">Data address of the Stripe vertex.</param>
 /// <param name="Code">Its erasure code, such as 4/6.</param>
 /// <param name="Holders">The name of each piece's holder, whether it is reachable or not.</param>
-public sealed record BlockStripeView(Bytes32 Id, string Code, IReadOnlyList<string> Holders);
+sealed record BlockStripeView(Bytes32 Id, string Code, IReadOnlyList<string> Holders);

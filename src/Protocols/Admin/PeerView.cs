@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A connected peer: an item of <c>GET /api/v1/peers</c>.</summary>
-public sealed record PeerView
+sealed record PeerView
 {
     public required string Id { get; init; }
 
@@ -36,7 +36,7 @@ public sealed record PeerView
 }
 
 /// <summary>A gossip topic: an item of <c>GET /api/v1/topics</c>.</summary>
-public sealed record TopicView
+sealed record TopicView
 {
     public required string Topic { get; init; }
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Admin;
 /// <param name="Peer">Base58 peer id.</param>
 /// <param name="Total">The sum.</param>
 /// <param name="Parts">P1 to P7 with their points.</param>
-public sealed record ScoreView(string Peer, double Total, IReadOnlyList<ScorePartView> Parts)
+sealed record ScoreView(string Peer, double Total, IReadOnlyList<ScorePartView> Parts)
 {
     /// <summary>Name of the node where it is known, else empty.</summary>
     public string Name { get; init; } = "";
@@ -30,7 +30,7 @@ public sealed record ScoreView(string Peer, double Total, IReadOnlyList<ScorePar
 
 /// <param name="Name">E.g. <c>P2 first deliveries</c>.</param>
 /// <param name="Points">Weight times value.</param>
-public sealed record ScorePartView(string Name, double Points)
+sealed record ScorePartView(string Name, double Points)
 {
     /// <summary>What the node has observed. Counts decay, so they need not be whole.</summary>
     public string Cause { get; init; } = "";

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Admin;
 
 /// <summary>How many shards there are and will be: <c>GET /api/v1/shards/plan</c>, and the answer to
 /// <c>POST /api/v1/shards/split</c> and <c>merge</c>.</summary>
-public sealed record ShardPlanView
+sealed record ShardPlanView
 {
     /// <summary>The number of shards that the node currently serves.</summary>
     public uint Shards { get; init; }

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A hypergraph shard: <c>GET /api/v1/shards</c>, <c>GET /api/v1/shards/{id}</c>.</summary>
-public sealed record ShardView
+sealed record ShardView
 {
     /// <summary>The number that routes, messages and tables use.</summary>
     public uint Id { get; init; }
@@ -39,7 +39,7 @@ public sealed record ShardView
 }
 
 /// <summary>A vertex or hyperedge: an item of <c>GET /api/v1/hypergraph/atoms</c>.</summary>
-public sealed record AtomView
+sealed record AtomView
 {
     /// <summary>Data address in hex.</summary>
     public required string Address { get; init; }
@@ -63,8 +63,8 @@ public sealed record AtomView
 
 /// <summary>A request to hand a node and all its shards over to another of its machines.</summary>
 /// <param name="To">The machine's name; null where only one stands by.</param>
-public sealed record MoveRequest(string? To);
+sealed record MoveRequest(string? To);
 
 /// <summary>Confirms that a handover was accepted.</summary>
 /// <param name="To">The machine that takes over.</param>
-public sealed record MoveView(string To);
+sealed record MoveView(string To);

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>Parses a look-back duration such as <c>90m</c>: a number followed by s, m, h or d.</summary>
-public static class Since
+static class Since
 {
     internal const int Most = 36_500;
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A node's storage usage in bytes: <c>GET /api/v1/storage</c>.</summary>
-public sealed record StorageView
+sealed record StorageView
 {
     public required string Node { get; init; }
 
@@ -38,4 +38,4 @@ public sealed record StorageView
 /// <param name="Blocks">Blocks that nothing refers to.</param>
 /// <param name="Bytes">Their size. The space is freed once the chain has committed the shards without them.</param>
 /// <param name="OtherBytes">The size of unfinished uploads and of garbage that other nodes must collect.</param>
-public sealed record GarbageView(bool IsDryRun, int Blocks, long Bytes, long OtherBytes);
+sealed record GarbageView(bool IsDryRun, int Blocks, long Bytes, long OtherBytes);

@@ -4,14 +4,14 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The number of statements that an update inserted and deleted, including no-op writes.</summary>
-public sealed record StoredView(long Inserted, long Deleted);
+sealed record StoredView(long Inserted, long Deleted);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(StoredView))]
-public sealed partial class GraphJson : JsonSerializerContext;
+sealed partial class GraphJson : JsonSerializerContext;
 
 /// <summary>Maps query and update errors to HTTP statuses and error codes, for nodes and local runs.</summary>
-public static class GraphErrors
+static class GraphErrors
 {
     /// <summary>Codes in addition to <see cref="AdminErrors"/>; the command line exits with 1 for both.</summary>
     public const string Syntax = "syntax", Budget = "budget";

@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Admin;
 /// <summary>A projection of the supply: <c>GET /api/v1/tokenomics</c>. Amounts are in QUIL, not units.</summary>
 /// <param name="Assumed">A description of the assumptions.</param>
 /// <param name="Points">By day.</param>
-public sealed record SupplyView(string Assumed, IReadOnlyList<SupplyPointView> Points);
+sealed record SupplyView(string Assumed, IReadOnlyList<SupplyPointView> Points);
 
 /// <param name="Day">Days after 2024-06-23.</param>
 /// <param name="WorldGib">Stored data in GiB.</param>
@@ -12,5 +12,5 @@ public sealed record SupplyView(string Assumed, IReadOnlyList<SupplyPointView> P
 /// <param name="Supply">Total supply.</param>
 /// <param name="SupplyLeast">The low estimate, with much data stored at the start.</param>
 /// <param name="SupplyMost">The high estimate, with little data stored at the start.</param>
-public sealed record SupplyPointView(
+sealed record SupplyPointView(
     int Day, double WorldGib, double PerDay, double PerDayNext, double Supply, double SupplyLeast, double SupplyMost);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A balance: <c>GET /api/v1/token</c> for this node, or with <c>?address=</c> for another owner.</summary>
-public sealed record BalanceView
+sealed record BalanceView
 {
     public Bytes32 Address { get; init; }
 
@@ -44,12 +44,12 @@ public sealed record BalanceView
 /// <summary>Answer of <c>GET /api/v1/token/proof</c>.</summary>
 /// <param name="Proof">A canonical <c>LightBalance</c>; see docs/reference/protocol.md.</param>
 /// <param name="Trail">A canonical <c>VoterTrail</c>; null while the members of the genesis vote.</param>
-public sealed record LightView(byte[] Proof, byte[]? Trail = null);
+sealed record LightView(byte[] Proof, byte[]? Trail = null);
 
 /// <summary>The output of <c>quil token verify</c>.</summary>
 /// <param name="Units">The total of the proven coins.</param>
 /// <param name="Frame">The final frame that has them.</param>
-public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
+sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
 {
     /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
     public string? ChainAddress { get; init; }
@@ -62,23 +62,23 @@ public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins,
 
 /// <summary>An item of <c>GET /api/v1/token/coins</c>, the largest first.</summary>
 /// <param name="Frame">The frame that made it.</param>
-public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
+sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 
 /// <summary>Body of <c>POST /api/v1/token/transfer</c>.</summary>
 /// <param name="To">The payee's address: with this chain's id, with a checksum only, or in hex.</param>
 /// <param name="Units">The amount in units.</param>
-public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units)
+sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units)
 {
     /// <summary>The whole balance, less the fees. An amount is then the most that is sent.</summary>
     public bool? All { get; init; }
 }
 
 /// <summary>Body of <c>POST /api/v1/token/split</c>.</summary>
-public sealed record SplitRequest(Bytes32? Coin, IReadOnlyList<UInt128>? Units);
+sealed record SplitRequest(Bytes32? Coin, IReadOnlyList<UInt128>? Units);
 
 /// <summary>Body of <c>POST /api/v1/token/merge</c>.</summary>
 /// <param name="Coins">2 to 100; none: the smallest ones.</param>
-public sealed record MergeRequest(IReadOnlyList<Bytes32>? Coins);
+sealed record MergeRequest(IReadOnlyList<Bytes32>? Coins);
 
 /// <summary>What became of an order: the answer to each POST, and <c>GET /api/v1/token/orders/{id}</c>.</summary>
 /// <param name="Phase"><c>Waiting</c>, <c>Done</c>, <c>Failed</c>; <c>Unknown</c> when it is long done, or the node
@@ -86,7 +86,7 @@ public sealed record MergeRequest(IReadOnlyList<Bytes32>? Coins);
 /// <param name="Reason">Why it failed, or what it waits for.</param>
 /// <param name="Frame">The newest frame that included part of the order.</param>
 /// <param name="FeeUnits">The fee burned; null if there was none.</param>
-public sealed record OrderView(long Id, string Phase, string Reason, ulong Frame, UInt128? FeeUnits = null)
+sealed record OrderView(long Id, string Phase, string Reason, ulong Frame, UInt128? FeeUnits = null)
 {
     /// <summary>It is done, and no reorganisation can revert it.</summary>
     public bool IsFinal { get; init; }

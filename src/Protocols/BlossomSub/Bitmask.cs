@@ -3,7 +3,7 @@ using System.Numerics;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The arithmetic of BlossomSub masks.</summary>
-public static class Bitmask
+static class Bitmask
 {
     /// <summary>One mask of equal length per 1 bit: byte 0 first, in a byte from bit 7 down. An all-zero mask gives
     /// itself.</summary>

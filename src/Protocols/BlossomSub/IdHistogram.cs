@@ -25,10 +25,10 @@ sealed class IdHistogram
 /// <param name="Counts">RPCs with at most <see cref="Limits"/>[i] ids and more than the limit before; the last count is
 /// of all that have more.</param>
 /// <param name="Sum">Ids in all.</param>
-public sealed record IdCounts(IReadOnlyList<long> Counts, long Sum)
+sealed record IdCounts(IReadOnlyList<long> Counts, long Sum)
 {
     public static IReadOnlyList<int> Limits { get; } = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000];
 }
 
 /// <summary>The ids in IHAVE, IWANT and IDONTWANT that peers sent.</summary>
-public sealed record ControlIds(IdCounts IHave, IdCounts IWant, IdCounts IDontWant);
+sealed record ControlIds(IdCounts IHave, IdCounts IWant, IdCounts IDontWant);

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>A pub/sub routing key: a topic of 1 to 1024 UTF-8 bytes, or a mask of 1 to 64 bytes whose length is part of
 /// its identity.</summary>
-public sealed class Key : IEquatable<Key>
+sealed class Key : IEquatable<Key>
 {
     public const int TopicBytesMax = 1024;
     public const int MaskBytesMax = 64;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>Which protocol a key is spoken on. Families never mix.</summary>
-public enum KeyFamily
+enum KeyFamily
 {
     /// <summary>A UTF-8 topic, spoken on /meshsub/*.</summary>
     Topic,

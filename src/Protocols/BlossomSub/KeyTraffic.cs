@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>Message counts of one key since it was joined. A multi-bit mask counts for each of its bits.</summary>
 /// <param name="Delivered">Accepted from others.</param>
-public sealed record KeyTraffic(
+sealed record KeyTraffic(
     long Delivered, long Duplicates, long Rejected, long Ignored, long Throttled, long Published)
 {
     public static readonly KeyTraffic None = new(0, 0, 0, 0, 0, 0);
@@ -12,7 +12,7 @@ public sealed record KeyTraffic(
 /// <param name="Bitmask">A joined topic or one-bit mask; <see cref="Multi"/> for messages of masks of several bits.
 /// </param>
 /// <param name="Reason">Why messages were rejected; empty for other counts.</param>
-public sealed record TrafficSeries(RouterCount Count, string Bitmask, string Reason, long Total)
+sealed record TrafficSeries(RouterCount Count, string Bitmask, string Reason, long Total)
 {
     public const string Multi = "multi";
 }

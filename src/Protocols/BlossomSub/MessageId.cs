@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The id of a message within its family: bytes of any content, never text.</summary>
-public readonly struct MessageId : IEquatable<MessageId>
+readonly struct MessageId : IEquatable<MessageId>
 {
     readonly byte[]? _bytes;
     readonly int _hash;

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>How the id of a message is made.</summary>
-public enum MessageIdRule
+enum MessageIdRule
 {
     /// <summary>from || seqno: the default of topics, and of libp2p.</summary>
     Origin,

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>Builds outgoing messages: either anonymous, or signed with Ed25519 (StrictSign) with a seqno that starts at
 /// the time in nanoseconds and increments.</summary>
-public sealed class MessageSigner
+sealed class MessageSigner
 {
     const int SeqnoBytes = 8;
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Scoring;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>When and how an overloaded node chooses whose messages it takes. Decays are factors per second.</summary>
-public sealed record PeerGaterSettings
+sealed record PeerGaterSettings
 {
     const double ToZero = 0.01;
 

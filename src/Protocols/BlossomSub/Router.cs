@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.BlossomSub;
 /// <see cref="OnDeadline"/> at <see cref="Deadline"/>, and carry out every effect in order. Inputs given before effects
 /// are taken share RPCs. Source: libp2p specs/pubsub/gossipsub v1.0 to v1.2; Quilibrium's BlossomSub for masks.
 /// </summary>
-public sealed class Router
+sealed class Router
 {
     readonly RouterState _state;
     readonly MeshManager _mesh;

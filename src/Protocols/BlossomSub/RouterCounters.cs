@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>What a router counts; the names of metrics are the snake case of these.</summary>
-public enum RouterCount
+enum RouterCount
 {
     RecvRpc,
     SendRpc,
@@ -36,7 +36,7 @@ public enum RouterCount
 }
 
 /// <summary>Totals since the router was made.</summary>
-public sealed class RouterCounters
+sealed class RouterCounters
 {
     /// <summary>Distinct reasons kept; later ones are counted as "other".</summary>
     public const int ReasonsMax = 64;

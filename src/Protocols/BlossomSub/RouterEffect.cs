@@ -3,7 +3,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>An action that the owner of a <see cref="Router"/> must perform, in order.</summary>
-public abstract record RouterEffect
+abstract record RouterEffect
 {
     RouterEffect() { }
 
@@ -45,7 +45,7 @@ public abstract record RouterEffect
 }
 
 /// <summary>What an RPC holds: control goes before own messages, own before forwarded ones.</summary>
-public enum RpcLane
+enum RpcLane
 {
     Control,
     Own,
@@ -53,7 +53,7 @@ public enum RpcLane
 }
 
 /// <summary>What happened, for logs and traces.</summary>
-public enum RouterNote
+enum RouterNote
 {
     Grafted,
     Pruned,
@@ -68,7 +68,7 @@ public enum RouterNote
 }
 
 /// <summary>What became of an own message.</summary>
-public abstract record PublishOutcome
+abstract record PublishOutcome
 {
     PublishOutcome() { }
 

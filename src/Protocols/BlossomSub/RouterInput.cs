@@ -5,7 +5,7 @@ using QuilActors.Protocols.Scoring;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>Everything that can happen to a <see cref="Router"/>, except time passing.</summary>
-public abstract record RouterInput
+abstract record RouterInput
 {
     RouterInput() { }
 

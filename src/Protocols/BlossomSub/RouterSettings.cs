@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The router's parameters. Defaults follow GossipSub 1.1 and 1.2 unless noted. Counts are of peers or
 /// messages unless the name has a unit.</summary>
-public sealed record RouterSettings
+sealed record RouterSettings
 {
     /// <summary>The default size limit of an RPC, and hence of a message.</summary>
     public const int RpcBytesMaxDefault = 1 << 20;

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>A joined topic or one-bit mask.</summary>
-public sealed record KeyView(
+sealed record KeyView(
     Key Key, IReadOnlyList<PeerId> Mesh, IReadOnlyList<PeerId> Subscribers, KeyTraffic Traffic);
 
 /// <summary>Sizes of everything in a router that grows: entries unless bytes are named.</summary>
-public sealed record RouterSizes(
+sealed record RouterSizes(
     int Peers,
     int SubscribedKeys,
     int Seen,

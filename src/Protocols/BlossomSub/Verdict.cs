@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The result of validating a message.</summary>
-public enum Verdict
+enum Verdict
 {
     /// <summary>Deliver and forward; its senders are credited.</summary>
     Accept,

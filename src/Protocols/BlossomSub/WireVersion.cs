@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>A protocol id of the router and what it can do.</summary>
-public sealed record WireVersion
+sealed record WireVersion
 {
     public static readonly WireVersion Meshsub12 = new("/meshsub/1.2.0", KeyFamily.Topic, true, true);
     public static readonly WireVersion Meshsub11 = new("/meshsub/1.1.0", KeyFamily.Topic, true, false);

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Commitments;
 
 /// <summary>The root of a list: leaves paired from the left, an odd last node moves up unchanged, the empty list is 32
 /// zero bytes.</summary>
-public static class ListRoot
+static class ListRoot
 {
     public static Bytes32 LeafHash(uint index, ReadOnlySpan<byte> data) => MerkleHash.ListLeaf(index, data);
 

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Commitments;
 
 /// <summary>The list root of a growing list in O(log n) memory: one peak per one-bit of the count. Appending costs O(1)
 /// hashes on average, the root O(log n).</summary>
-public sealed class ListRootAccumulator
+sealed class ListRootAccumulator
 {
     readonly List<Bytes32> _peaks;
 

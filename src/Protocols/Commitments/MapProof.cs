@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Commitments;
 
 /// <summary>A Merkle inclusion proof: the siblings on the path from a leaf to the <see cref="MapRoot"/>.</summary>
 /// <param name="Steps">From the leaf upwards: each branching bit and the sibling's hash.</param>
-public sealed record MapProof(IReadOnlyList<(ushort Bit, Bytes32 Other)> Steps)
+sealed record MapProof(IReadOnlyList<(ushort Bit, Bytes32 Other)> Steps)
 {
     const int Bits = 8 * Bytes32.Length, StepBytes = 4 + Bytes32.Length;
 

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Commitments;
 
 /// <summary>Computes SHA-256 Merkle trees with SIMD: 16 lanes with AVX-512, 8 with AVX2, or otherwise one library call
 /// per node.</summary>
-public sealed class MerkleCommitment
+sealed class MerkleCommitment
 {
     /// <param name="lanes">1, 8 or 16; at most <see cref="LanesMax"/>.</param>
     /// <exception cref="ArgumentOutOfRangeException">The processor has no such lanes.</exception>

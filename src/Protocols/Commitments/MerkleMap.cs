@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Commitments;
 /// level for each change. Every frame of every branch has its own version, sharing the unchanged nodes. Keys are
 /// hashes, so the trie is shallow.</summary>
 /// <param name="hashOf">Hashes a value.</param>
-public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<T> where T : class
+sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<T> where T : class
 {
     const int KeyBits = 8 * Bytes32.Length;
 

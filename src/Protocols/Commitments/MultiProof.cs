@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Commitments;
 
 /// <summary>Why a proof was refused.</summary>
-public enum MultiProofReject
+enum MultiProofReject
 {
     None,
     /// <summary>The proof's leaf count is not the committed one.</summary>
@@ -22,7 +22,7 @@ public enum MultiProofReject
 /// <param name="LeafCount">Leaves of the whole list; the verifier compares it with a committed value.</param>
 /// <param name="Indices">The proved leaves, in ascending order.</param>
 /// <param name="Siblings">In the order in which the verifier needs them.</param>
-public sealed record MultiProof(uint LeafCount, IReadOnlyList<uint> Indices, IReadOnlyList<Bytes32> Siblings)
+sealed record MultiProof(uint LeafCount, IReadOnlyList<uint> Indices, IReadOnlyList<Bytes32> Siblings)
 {
     /// <summary>Indices of one proof; 1,024 storage chunks are the most that a profile asks for.</summary>
     public const int IndicesMax = 4_096;

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Commitments;
 
 /// <summary>A Merkle tree without its lowest levels: it stores one hash per run of 64 leaves (the last run may be
 /// shorter). Building a proof rehashes the leaves of the runs that it touches.</summary>
-public sealed class PrunedTree
+sealed class PrunedTree
 {
     public const int RunLeaves = 1 << RunLevels;
     const int RunLevels = 6;

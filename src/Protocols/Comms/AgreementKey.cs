@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>An X25519 key pair. The private key is never printed, and is wiped on disposal.</summary>
-public sealed class AgreementKey : IDisposable
+sealed class AgreementKey : IDisposable
 {
     readonly byte[] _secret;
     Bytes32? _public;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Why something was refused. A refusal changes no state, and a peer is never told which one it was.</summary>
-public enum CommsError
+enum CommsError
 {
     BadKey,
     BadSignature,
@@ -36,4 +36,4 @@ public enum CommsError
 
 /// <summary>A refusal as the node's own user gets it.</summary>
 /// <param name="Hint">What to do next.</param>
-public sealed record CommsRefused(CommsError Error, string Message, string Hint);
+sealed record CommsRefused(CommsError Error, string Message, string Hint);

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Labels for the cryptographic constructions that have had no independent review.</summary>
-public static class Experiments
+static class Experiments
 {
     /// <summary>The diagnostic id of the Experimental attribute, which programs must suppress to opt in.</summary>
     public const string Diagnostic = "QA0001";

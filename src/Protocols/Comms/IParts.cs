@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Comms;
 
 /// <summary>A key-value sink in which a protocol core records changes to its state. The owning actor makes them durable
 /// before it performs the core's effects.</summary>
-public interface IParts
+interface IParts
 {
     void Put(string name, ReadOnlySpan<byte> value);
 

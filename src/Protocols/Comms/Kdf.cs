@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Hashes and derived keys. Each purpose has a tag, which ends with a zero byte: "qa/x\0"u8.</summary>
-public static class Kdf
+static class Kdf
 {
     public const int KeyBytes = 32;
 

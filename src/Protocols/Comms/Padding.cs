@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Pads a plaintext (type, length, data) with zeros to one of four sizes, to hide its exact length.</summary>
-public static class Padding
+static class Padding
 {
     public const int HeadBytes = 5;
     public const int PaddedBytesMax = 16_384;

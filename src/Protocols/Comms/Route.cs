@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>How a private message is transported.</summary>
-public enum Route : byte
+enum Route : byte
 {
     /// <summary>Over the direct connection; an observer can see that the two nodes communicate.</summary>
     Mesh,

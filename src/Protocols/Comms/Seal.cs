@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Encryption without a session: anonymous public-key boxes and symmetric wrapping.</summary>
-public static class Seal
+static class Seal
 {
     /// <summary>The overhead of <see cref="To"/>: an ephemeral public key and the tag.</summary>
     public const int OverheadBytes = Bytes32.Length + Aead.TagBytes;

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>An encrypted journal event.</summary>
-public sealed record SealedEvent(ReadOnlyMemory<byte> Box) : ICanonical<SealedEvent>
+sealed record SealedEvent(ReadOnlyMemory<byte> Box) : ICanonical<SealedEvent>
 {
     /// <summary>Its name and format in a journal.</summary>
     public const string Manifest = "comms.sealed.1";
@@ -19,7 +19,7 @@ public sealed record SealedEvent(ReadOnlyMemory<byte> Box) : ICanonical<SealedEv
 /// <summary>A forward-secure encrypted journal for state made of named parts. Each event has its own key from a one-way
 /// chain. Some events are snapshots of all parts, and the key slot holds the number and chain key of one. Once the slot
 /// is overwritten, earlier events are unreadable in every copy of the journal.</summary>
-public sealed class SealedJournal : IParts
+sealed class SealedJournal : IParts
 {
     const byte Version = 1;
     const int NameBytesMax = 512;

@@ -21,7 +21,7 @@ sealed record RecordedCheckpoint(
 
 /// <summary>On-chain finality: counts the votes included in a branch's frames, so that all nodes with the branch agree
 /// on the result, whatever gossip they received. Only votes between consecutive checkpoints count.</summary>
-public sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
+sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
 {
     readonly ulong _frames = (ulong)genesis.Profile.CheckpointFrames;
 

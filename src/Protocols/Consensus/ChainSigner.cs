@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Signs a member's records with its 32-byte Ed25519 seed.</summary>
-public static class ChainSigner
+static class ChainSigner
 {
     public static FrameHeader Signed(
         this FrameHeader header, ReadOnlyMemory<byte> seed, SignatureScheme? signatures = null)

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The state that a header commits to: the result of all ancestors that are due for execution. It is immutable
 /// and shared between frames, so every branch has its state without undo logs.</summary>
-public sealed class ChainState
+sealed class ChainState
 {
     /// <summary>How many checkpoints back a claim may refer. A frame is final two checkpoints later.</summary>
     internal const int CheckpointsMax = 16;

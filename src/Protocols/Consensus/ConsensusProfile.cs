@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The constants that all nodes of a network share. Genesis names the profile; no setting changes one.
 /// </summary>
-public sealed record ConsensusProfile
+sealed record ConsensusProfile
 {
     public required string Name { get; init; }
 
@@ -168,7 +168,7 @@ public sealed record ConsensusProfile
 }
 
 /// <summary>Limits on the chain data that a node holds in memory.</summary>
-public static class ConsensusLimits
+static class ConsensusLimits
 {
     /// <summary>The maximum reorg depth: this many frames are held with their executed states.</summary>
     public const int ReelFrames = 1_024;

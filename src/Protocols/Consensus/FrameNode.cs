@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The result of executing a request.</summary>
-public enum RequestResult
+enum RequestResult
 {
     Applied,
     Duplicate,
@@ -108,7 +108,7 @@ public enum RequestResult
 /// <summary>A request's hash with its result.</summary>
 /// <param name="Hash">Its request hash.</param>
 /// <param name="Frame">The frame that included it.</param>
-public sealed record ExecutedRequest(Bytes32 Hash, ulong Frame, RequestResult Result);
+sealed record ExecutedRequest(Bytes32 Hash, ulong Frame, RequestResult Result);
 
 /// <summary>A frame that is on a branch but has not been executed yet.</summary>
 /// <param name="Salt">For the <see cref="FrameBeacon"/> that orders its requests.</param>
@@ -137,7 +137,7 @@ sealed record PendingFrame(
 /// <summary>A node of the frame tree: a valid frame with its derived state. It is immutable, so actors share it by
 /// reference. Its encoding holds only what descendants need: a decoded node has no <see cref="Committed"/>,
 /// <see cref="Executed"/> or <see cref="Pulses"/>.</summary>
-public sealed class FrameNode : ICanonical<FrameNode>
+sealed class FrameNode : ICanonical<FrameNode>
 {
     internal FrameNode(
         Frame frame, Bytes32 selector, ChainState state, UInt128 cumulativeWork, bool isChallenge,

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Outputs of the master clock, by pulse number.</summary>
-public interface IPulses
+interface IPulses
 {
     /// <summary>y of a pulse, if it is known.</summary>
     bool TryGetY(ulong number, out ReadOnlyMemory<byte> y);
@@ -13,7 +13,7 @@ public interface IPulses
 
 /// <summary>The pulses needed to validate a frame: the one it references, and those that order the requests executed
 /// with it. They are stored with the frame, so a replay does not need the master clock.</summary>
-public sealed class FramePulses : IPulses, ICanonical<FramePulses>
+sealed class FramePulses : IPulses, ICanonical<FramePulses>
 {
     /// <summary>A frame needs at most the order delay plus one.</summary>
     const int PulsesMax = 64;

@@ -16,7 +16,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="App">The application whose shards are proved.</param>
 /// <param name="ShardBits">2^bits shards.</param>
 /// <param name="MemberKeys">Ed25519 keys, ascending; all Active from frame 0 on, in the filter and every shard.</param>
-public sealed record Genesis(
+sealed record Genesis(
     ConsensusProfile Profile, Bytes32 Filter, long TimeMs, ReadOnlyMemory<byte> Seed, Bytes32 App, int ShardBits,
     IReadOnlyList<Bytes32> MemberKeys)
 {

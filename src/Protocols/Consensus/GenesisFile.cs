@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A genesis file that cannot be used; the message names the field and what it must be.</summary>
-public sealed class GenesisException(string message) : Exception(message)
+sealed class GenesisException(string message) : Exception(message)
 {
     /// <summary>The file may be valid, but needs a newer program.</summary>
     internal bool IsTooNew { get; init; }
@@ -17,7 +17,7 @@ public sealed class GenesisException(string message) : Exception(message)
 /// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
 /// indexSteps, vdf, pulseSquarings, frameSquarings, joinFrames, level, launch, accountEpoch and firstFilter. Unknown
 /// fields are errors, since a node that ignores one may leave the network.</summary>
-public static class GenesisFile
+static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
     public const int BytesMax = 1024 * 1024;

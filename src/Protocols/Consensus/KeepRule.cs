@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Frames">Keep at least this many frames below the head.</param>
 /// <param name="Age">Keep at least the frames younger than this.</param>
 /// <param name="Bytes">Keep at most this many bytes of frames, pulses and related events.</param>
-public sealed record KeepRule(ulong? Frames = null, TimeSpan? Age = null, long? Bytes = null)
+sealed record KeepRule(ulong? Frames = null, TimeSpan? Age = null, long? Bytes = null)
 {
     /// <summary>Enough for a peer that was offline for an hour to catch up.</summary>
     public const ulong FramesMin = 4_096;

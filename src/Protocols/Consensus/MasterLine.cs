@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A contiguous window of the master clock's newest pulses, plus pulse 0. It is immutable: the clock publishes
 /// a new one when it advances.</summary>
-public sealed class MasterLine : IPulses
+sealed class MasterLine : IPulses
 {
     readonly MasterFrame? _first;
     readonly ImmutableList<MasterFrame> _frames;

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// their data, and confirms. Changes take effect one at a time, once the frame that includes them is final, so the
 /// majorities before and after a change always overlap. <see cref="MembershipStep"/> makes each change wait for the
 /// data.</summary>
-public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
+sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 {
     /// <summary>The limit on pending changes. Once it is reached, a frame with a further request is invalid.</summary>
     internal const int WaitingMax = 4 * ConsensusLimits.MembersMax;

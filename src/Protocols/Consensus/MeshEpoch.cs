@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The mesh scores of a branch. The frames of an epoch include ring 0's reports on the previous epoch, and
 /// their medians apply in the next one. The scores depend only on the branch, so all nodes agree on them.</summary>
-public sealed class MeshEpoch
+sealed class MeshEpoch
 {
     /// <summary>The fewest reporters for which a median is meaningful.</summary>
     public const int ReportersMin = 3;

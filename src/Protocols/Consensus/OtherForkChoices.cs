@@ -7,11 +7,11 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Distance">The distance from its leader to the expected leader, scaled to 2^64 - 1.</param>
 /// <param name="Seniority">Its leader's seniority, scaled to 2^64 - 1.</param>
 /// <param name="Prover">Its leader.</param>
-public readonly record struct BranchFrame(ulong Distance, ulong Seniority, string Prover);
+readonly record struct BranchFrame(ulong Distance, ulong Seniority, string Prover);
 
 /// <summary>The fork choice of a Quilibrium release, for comparison only. This chain uses
 /// <see cref="ForkChoice"/>.</summary>
-public interface IOtherForkChoice
+interface IOtherForkChoice
 {
     /// <summary>The name of the release.</summary>
     string Name { get; }
@@ -24,7 +24,7 @@ public interface IOtherForkChoice
 
 /// <summary>Release 2.0.1: prefers the branch whose leaders are closer to the expected ones. Frames beyond the length
 /// of the shorter branch are ignored.</summary>
-public sealed class DistanceV201 : IOtherForkChoice
+sealed class DistanceV201 : IOtherForkChoice
 {
     public string Name => "v2.0.1";
 
@@ -46,7 +46,7 @@ public sealed class DistanceV201 : IOtherForkChoice
 
 /// <summary>Release 2.1: a score that grows with near and senior leaders, fades by a tenth a frame, and is up to a
 /// tenth higher the more of the last five leaders differ.</summary>
-public sealed class BranchScoreV21 : IOtherForkChoice
+sealed class BranchScoreV21 : IOtherForkChoice
 {
     const int Window = 5;
     static readonly BigInteger _scale = ulong.MaxValue;
@@ -79,7 +79,7 @@ public sealed class BranchScoreV21 : IOtherForkChoice
 }
 
 /// <summary>Compares how Quilibrium's releases would resolve a fork.</summary>
-public static class OtherForkChoices
+static class OtherForkChoices
 {
     public static IReadOnlyList<IOtherForkChoice> All { get; } = [new DistanceV201(), new BranchScoreV21()];
 

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The members of the filter (shard zero) and of its shards at one state. Immutable. A frame uses its
 /// parent's.</summary>
-public sealed class ProverRing
+sealed class ProverRing
 {
     readonly ImmutableSortedDictionary<Bytes32, ImmutableArray<RingMember>> _byShard;
     // Boxed: readers on other threads see a whole root or none.
@@ -197,4 +197,4 @@ public sealed class ProverRing
 }
 
 /// <summary>A challenge that a prover did not answer in the next frame.</summary>
-public readonly record struct MissedProof(Bytes32 Prover, Bytes32 ShardId, WorkMiss Reason);
+readonly record struct MissedProof(Bytes32 Prover, Bytes32 ShardId, WorkMiss Reason);

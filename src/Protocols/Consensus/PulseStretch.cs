@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A batch of old pulses that is imported atomically: each must follow the previous one, and all sampled VDF
 /// proofs must be valid.</summary>
-public sealed class PulseStretch
+sealed class PulseStretch
 {
     PulseStretch(IReadOnlyList<MasterFrame> pulses, IReadOnlyList<(Bytes32 Input, MasterFrame Pulse)> drawn)
         => (Pulses, Drawn) = (pulses, drawn);

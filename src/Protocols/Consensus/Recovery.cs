@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Filter">The chain.</param>
 /// <param name="From">The frame in which all other members are evicted. It must not exist yet.</param>
 /// <param name="MemberKeys">The keys of the survivors.</param>
-public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32> MemberKeys)
+sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32> MemberKeys)
 {
     public const string Format = "quilactors-recovery/1";
 

@@ -14,7 +14,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Wanted">The shard bits of the next generation; null if none is requested.</param>
 /// <param name="Since">The first frame whose state had that request or, without one, this generation.</param>
 /// <param name="Closed">The last entries of the generation before, by shard address.</param>
-public sealed record Resharding(
+sealed record Resharding(
     uint Generation, int ShardBits, int? Wanted, ulong Since, ImmutableSortedDictionary<Bytes32, ShardCommit> Closed)
 {
     const byte Nothing = byte.MaxValue;

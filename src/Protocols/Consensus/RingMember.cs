@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="MissRun">Consecutive challenges it missed; follows from the chain, hence is not committed.</param>
 /// <param name="Key">Its key in the ring trie.</param>
 /// <param name="ValueHash">Its value there.</param>
-public sealed record RingMember(Member Member, ulong MissRun, Bytes32 Key, Bytes32 ValueHash)
+sealed record RingMember(Member Member, ulong MissRun, Bytes32 Key, Bytes32 ValueHash)
 {
     public Bytes32 Address => Member.Address;
 

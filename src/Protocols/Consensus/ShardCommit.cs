@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Cut">The batches it covers.</param>
 /// <param name="BaseFrame">The frame at which it was made.</param>
 /// <param name="Frame">The frame that included it.</param>
-public sealed record ShardCommit(ShardEntry Entry, IReadOnlyList<AuthorCut> Cut, ulong BaseFrame, ulong Frame)
+sealed record ShardCommit(ShardEntry Entry, IReadOnlyList<AuthorCut> Cut, ulong BaseFrame, ulong Frame)
 {
     const int BytesMin = ShardEntry.BytesExact + 4 + 2 * 8;
 

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Placement">The current shards.</param>
 /// <param name="Known">The chain's resharding state.</param>
 /// <param name="IsFinal">The reshard request or, without one, the switch to these shards is final.</param>
-public sealed record ShardPlan(ShardPlacement Placement, Resharding Known, bool IsFinal)
+sealed record ShardPlan(ShardPlacement Placement, Resharding Known, bool IsFinal)
 {
     /// <summary>Nodes must run these shards. A further request implies this, since its sender waited until most nodes
     /// had them.</summary>

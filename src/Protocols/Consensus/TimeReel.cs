@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="To">The head now.</param>
 /// <param name="Undone">Frames that left the head's branch, newest first.</param>
 /// <param name="Applied">Frames that joined it, oldest first.</param>
-public sealed record HeadChange(
+sealed record HeadChange(
     FrameNode From, FrameNode To, IReadOnlyList<FrameNode> Undone, IReadOnlyList<FrameNode> Applied)
 {
     /// <summary>Number of the newest frame that both branches share.</summary>
@@ -41,12 +41,12 @@ public sealed record HeadChange(
 /// <summary>A branch that is not the head's.</summary>
 /// <param name="Fork">Number of its common ancestor with the head.</param>
 /// <param name="End">Its last frame.</param>
-public sealed record OtherBranch(ulong Fork, FrameNode End);
+sealed record OtherBranch(ulong Fork, FrameNode End);
 
 /// <summary>The block tree: all recent valid frames, with the head chosen by <see cref="ForkChoice"/> among the
 /// descendants of an anchor (the justified checkpoint). The head does not depend on arrival order or duplicates. Frames
 /// more than <paramref name="frames"/> below the head are pruned, with every branch that forked earlier.</summary>
-public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFrames)
+sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFrames)
 {
     readonly Dictionary<Bytes32, FrameNode> _nodes = new() { [root.Selector] = root };
     readonly SortedDictionary<ulong, List<FrameNode>> _byNumber = new() { [root.Number] = [root] };

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The validator set for votes from one source checkpoint. It verifies votes and builds and verifies
 /// certificates, which identify voters by their index in address order.</summary>
-public sealed class VoterSet
+sealed class VoterSet
 {
     readonly Genesis _genesis;
     readonly SignatureScheme _signatures;

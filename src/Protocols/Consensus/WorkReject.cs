@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Why a work proof is rejected.</summary>
-public enum WorkReject
+enum WorkReject
 {
     None,
     /// <summary>The bytes are not a work proof of a supported kind.</summary>
@@ -21,7 +21,7 @@ public enum WorkReject
 }
 
 /// <summary>Why a challenge went unanswered.</summary>
-public enum WorkMiss
+enum WorkMiss
 {
     NoProof,
     SegmentMissing,

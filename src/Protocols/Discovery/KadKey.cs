@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Discovery;
 
 /// <summary>A point of Kademlia's space: SHA-256 of a peer id or of any other bytes. The distance of two points is
 /// their XOR, read as a number.</summary>
-public readonly record struct KadKey(Bytes32 Value)
+readonly record struct KadKey(Bytes32 Value)
 {
     public const int Bits = 256;
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Protocols.Discovery;
 
 /// <summary>Bounds of Kademlia; units are in the names.</summary>
-public static class KadLimits
+static class KadLimits
 {
     /// <summary>k: peers of one bucket, and of one answer.</summary>
     public const int BucketPeersMax = 20;

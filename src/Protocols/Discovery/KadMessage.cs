@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Discovery;
 
 /// <summary>libp2p Kademlia's FIND_NODE: a query for a key, or the closest peers. Encoded without length
 /// prefix.</summary>
-public sealed record KadMessage(ReadOnlyMemory<byte> Key, IReadOnlyList<KadPeer> Closer)
+sealed record KadMessage(ReadOnlyMemory<byte> Key, IReadOnlyList<KadPeer> Closer)
 {
     const uint FindNode = 4;
 

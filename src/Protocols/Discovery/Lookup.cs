@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Discovery;
 
 /// <summary>An iterative Kademlia lookup of the k peers closest to a target. It queries the closest known peers, alpha
 /// at a time, until the k closest have answered or the query limit is reached.</summary>
-public sealed class Lookup
+sealed class Lookup
 {
     readonly PeerId _self;
     readonly KadKey _target;

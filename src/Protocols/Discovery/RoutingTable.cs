@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Discovery;
 
 /// <summary>Kademlia's table: one bucket for each length of the prefix a peer's key has in common with ours, at most k
 /// peers in each. Old peers that answer stay; one that failed makes room for a new one.</summary>
-public sealed class RoutingTable(PeerId self)
+sealed class RoutingTable(PeerId self)
 {
     readonly KadKey _self = KadKey.Of(self);
     readonly SortedDictionary<int, List<Entry>> _buckets = [];

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Os;
 /// generation and switches to it once that is complete.</summary>
 /// <param name="first">The shards of the genesis.</param>
 /// <param name="make">Creates an empty projection over the given atoms.</param>
-public sealed class AtomFollower<T>(ShardPlacement first, Func<KnownAtoms, T> make)
+sealed class AtomFollower<T>(ShardPlacement first, Func<KnownAtoms, T> make)
 {
     (KnownAtoms Known, T Built) _now = Begin(first, make);
     (KnownAtoms Known, T Built)? _next;

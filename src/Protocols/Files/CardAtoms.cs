@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os;
 
 /// <summary>Cards in the hypergraph: a vertex for each node, with its newest card in a register. Every member holds all
 /// of them, so nobody sees whose card is looked up.</summary>
-public static class CardAtoms
+static class CardAtoms
 {
     public const string Type = Vocabulary.OsxPrefix + "Card";
 

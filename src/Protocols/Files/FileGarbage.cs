@@ -10,14 +10,14 @@ namespace QuilActors.Protocols.Os;
 /// <summary>An atom that nothing needs.</summary>
 /// <param name="Atom">The atom's key.</param>
 /// <param name="Bytes">The plaintext size, for a block or a single-block File; otherwise 0.</param>
-public readonly record struct GarbageAtom(AtomKey Atom, uint Bytes);
+readonly record struct GarbageAtom(AtomKey Atom, uint Bytes);
 
 /// <summary>How much the blocks of files take, in bytes of plaintext.</summary>
 /// <param name="LiveBlocks">Blocks of referenced files.</param>
 /// <param name="LiveBytes">Their bytes.</param>
 /// <param name="OtherBlocks">Blocks of uploads under way, and garbage.</param>
 /// <param name="OtherBytes">Their bytes.</param>
-public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long OtherBlocks, long OtherBytes);
+readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long OtherBlocks, long OtherBytes);
 
 /// <summary>Decides which file atoms are garbage and when this node removes them. Facts may come in any order and more
 /// than once.
@@ -29,7 +29,7 @@ public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long 
 ///   node wrote them and their upload is no longer open. No other node can know that;
 /// - a shared upload is open while its vertex is alive. Afterwards, its records tell every node that it has ended.
 /// </summary>
-public sealed class FileGarbage
+sealed class FileGarbage
 {
     /// <summary>The minimum delay between the end of an upload and its cleanup. Its last ops may still be in flight,
     /// for half a minute each.</summary>

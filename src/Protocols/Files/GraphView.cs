@@ -7,13 +7,13 @@ namespace QuilActors.Protocols.Os;
 /// <summary>A statement that was added to or removed from a shard.</summary>
 /// <param name="Shard">The zero-based shard index.</param>
 /// <param name="Statement">Its body; see <see cref="Statements"/>.</param>
-public readonly record struct StatementChange(int Shard, ReadOnlyMemory<byte> Statement, bool IsTrue);
+readonly record struct StatementChange(int Shard, ReadOnlyMemory<byte> Statement, bool IsTrue);
 
 /// <summary>All shards at one moment, as graphs: the statements of users, and files by <see cref="FileTriples"/>. Atoms
 /// of any other type are not shown. Immutable; the memory is the shards' own.</summary>
 /// <param name="placement">Maps the application's addresses to shards.</param>
 /// <param name="shards">By number.</param>
-public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> shards)
+sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> shards)
 {
     public ShardPlacement Placement => placement;
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>The latest snapshot of every shard's atoms. It shares memory with the shards.</summary>
-public sealed class KnownAtoms(ShardPlacement placement)
+sealed class KnownAtoms(ShardPlacement placement)
 {
     static readonly OsSchema Rules = new();
 

@@ -13,18 +13,18 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>A bucket of the catalogue.</summary>
-public readonly record struct BucketRow(string Name, long CreatedMs);
+readonly record struct BucketRow(string Name, long CreatedMs);
 
 /// <summary>A block of a file. One without its own vertex has the address of its File.</summary>
-public readonly record struct BlockRow(Bytes32 Address, uint Shard, BlockBody Body);
+readonly record struct BlockRow(Bytes32 Address, uint Shard, BlockBody Body);
 
 /// <summary>A page of a listing.</summary>
-public sealed record CatalogPage(
+sealed record CatalogPage(
     IReadOnlyList<FileRow> Files, IReadOnlyList<string> Prefixes, bool IsTruncated, string Next);
 
 /// <summary>The buckets, names, files and blocks of one node. Point reads go to the shards' atoms. Listings use an
 /// ordered index. Facts may come in any order and more than once.</summary>
-public sealed class ObjectCatalog
+sealed class ObjectCatalog
 {
     readonly Func<AtomKey, AtomFact?> _known;
     readonly SortedDictionary<string, long> _buckets = new(Utf8Order.Instance);

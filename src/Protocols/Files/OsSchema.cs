@@ -12,7 +12,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>Rules of the types in <see cref="Vocabulary"/>.</summary>
-public sealed class OsSchema : ISchemaRules
+sealed class OsSchema : ISchemaRules
 {
     /// <summary>Whether a record has its type's form: body fields, and the address where it follows from
     /// them.</summary>

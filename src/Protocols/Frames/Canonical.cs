@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Frames;
 
 /// <summary>A record with one canonical encoding C(x): its fields in order, without tags. <see cref="Read"/> never
 /// throws on untrusted bytes; it marks the reader as failed.</summary>
-public interface ICanonical<TSelf> where TSelf : class, ICanonical<TSelf>
+interface ICanonical<TSelf> where TSelf : class, ICanonical<TSelf>
 {
     void Write(CanonicalWriter writer);
 
@@ -13,7 +13,7 @@ public interface ICanonical<TSelf> where TSelf : class, ICanonical<TSelf>
 }
 
 /// <summary>Encodes and decodes canonical records.</summary>
-public static class Canonical
+static class Canonical
 {
     public static byte[] ToArray<T>(T record) where T : class, ICanonical<T>
     {

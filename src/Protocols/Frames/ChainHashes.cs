@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>All domain-separated hash functions of the chain.</summary>
-public static class ChainHashes
+static class ChainHashes
 {
     public static readonly TaggedHash Frame = new("qa/frame");
     public static readonly TaggedHash HeaderSignature = new("qa/hsig");

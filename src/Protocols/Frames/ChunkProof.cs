@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Frames;
 /// <summary>The Merkle proof for the challenged chunks of one blob.</summary>
 /// <param name="First">The shard-wide index of its first chunk; in a sum trie, the challenge's index.</param>
 /// <param name="Chunks">Proves chunks by their index in the blob.</param>
-public readonly record struct BlobOpening(uint First, MultiProof Chunks)
+readonly record struct BlobOpening(uint First, MultiProof Chunks)
 {
     /// <summary>Only in a sum trie, where each challenged chunk has an opening of its own.</summary>
     internal BlobPath? Path { get; init; }
@@ -18,7 +18,7 @@ public readonly record struct BlobOpening(uint First, MultiProof Chunks)
 /// <param name="List">Proves the blobs' leaves. Without <paramref name="Blobs"/> this is the legacy format, in which it
 /// proves the chunks directly in a single tree. It is empty for a sum trie.</param>
 /// <param name="Blobs">The opened blobs, in order.</param>
-public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
+sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
 {
     internal const int LeafBytes = 8 + Bytes32.Length;
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>The kind of an equivocation.</summary>
-public enum EvidenceKind : byte
+enum EvidenceKind : byte
 {
     /// <summary>Two frames on one parent.</summary>
     Headers = 1,
@@ -16,7 +16,7 @@ public enum EvidenceKind : byte
 /// <param name="Kind">What they are.</param>
 /// <param name="A">C(FrameHeader) or C(Vote).</param>
 /// <param name="B">Another one of the same kind.</param>
-public sealed record Evidence(EvidenceKind Kind, ReadOnlyMemory<byte> A, ReadOnlyMemory<byte> B) : ICanonical<Evidence>
+sealed record Evidence(EvidenceKind Kind, ReadOnlyMemory<byte> A, ReadOnlyMemory<byte> B) : ICanonical<Evidence>
 {
     internal const int BytesMin = 1 + (2 * 4);
 

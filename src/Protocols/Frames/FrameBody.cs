@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Frames;
 
 /// <summary>The body of a data frame: requests by ascending hash, work summaries, votes, membership requests, evidence
 /// and mesh reports.</summary>
-public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<WorkSummary> Work)
+sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<WorkSummary> Work)
     : ICanonical<FrameBody>
 {
     internal const int BytesMin = 6 * 4;
@@ -51,7 +51,7 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
 }
 
 /// <summary>A block of the chain: a header with its body, sent and stored together.</summary>
-public sealed record Frame(FrameHeader Header, FrameBody Body) : ICanonical<Frame>
+sealed record Frame(FrameHeader Header, FrameBody Body) : ICanonical<Frame>
 {
     internal const int BytesMin = FrameHeader.BytesMin + FrameBody.BytesMin;
 

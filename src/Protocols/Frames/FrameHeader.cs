@@ -13,7 +13,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="Prover">Consensus address of the leader.</param>
 /// <param name="VdfOutput">y || pi; empty for genesis.</param>
 /// <param name="Signature">Ed25519 over the header hash; 64 zero bytes for genesis.</param>
-public sealed record FrameHeader(
+sealed record FrameHeader(
     Bytes32 Filter, ulong Number, Bytes32 ParentSelector, ulong MasterNumber, long TimestampMs, uint Difficulty,
     Bytes32 Prover, Bytes32 RequestsRoot, Bytes32 StateRoot, Bytes32 WorkRoot, Bytes32 ScoreRoot, Bytes32 RingRoot,
     Bytes32 MmrRoot, ReadOnlyMemory<byte> VdfOutput, ReadOnlyMemory<byte> Signature) : ICanonical<FrameHeader>

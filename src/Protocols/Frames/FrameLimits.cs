@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>Size limits of a frame and its parts. Exceeding one gives <see cref="FrameReject.TooLarge"/>.</summary>
-public static class FrameLimits
+static class FrameLimits
 {
     public const int HeaderBytesMax = 2 * 1024;
     public const int BodyBytesMax = 4 * 1024 * 1024;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>Why a frame is rejected. Early frames and orphans are not rejected but retried.</summary>
-public enum FrameReject
+enum FrameReject
 {
     None,
     TooLarge,

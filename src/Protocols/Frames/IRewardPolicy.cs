@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>Computes a frame's rewards. It must be a pure function, so that every node gets the same units.</summary>
-public interface IRewardPolicy
+interface IRewardPolicy
 {
     FrameReward Reward(FrameWork work);
 }
@@ -14,14 +14,14 @@ public interface IRewardPolicy
 /// <param name="Bytes">The size of the challenged shard entry.</param>
 /// <param name="Ring">The prover's ring in the shard: rank / 8.</param>
 /// <param name="Provers">Active provers of the shard.</param>
-public readonly record struct AcceptedProof(Bytes32 Prover, Bytes32 ShardId, ulong Bytes, int Ring, int Provers);
+readonly record struct AcceptedProof(Bytes32 Prover, Bytes32 ShardId, ulong Bytes, int Ring, int Provers);
 
 /// <summary>The work of one frame, as of its parent's state.</summary>
 /// <param name="Leader">Its prover.</param>
 /// <param name="Proofs">The proofs that it includes.</param>
 /// <param name="WorldStateBytes">Bytes of all shard entries and deals.</param>
 /// <param name="Rings">Rings of the filter.</param>
-public sealed record FrameWork(
+sealed record FrameWork(
     Bytes32 Leader, IReadOnlyList<AcceptedProof> Proofs, ulong WorldStateBytes, int Rings)
 {
     /// <summary>Median mesh scores of members, 0 to 255. A missing member has 0.</summary>
@@ -68,7 +68,7 @@ sealed record SeatWork(int Seats, int ValidatorSeats, bool IsLedByFounder);
 /// <param name="StorageBytes">Bytes of the shards that it is paid for.</param>
 /// <param name="Proofs">Accepted proofs.</param>
 /// <param name="Units">Earned; 8,000,000,000 are one QUIL.</param>
-public sealed record ProverReward(
+sealed record ProverReward(
     Bytes32 Prover, UInt128 StorageScore, UInt128 LeaderScore, ulong StorageBytes, int Proofs, UInt128 Units)
     : ICanonical<ProverReward>
 {
@@ -105,7 +105,7 @@ public sealed record ProverReward(
 /// <param name="EmissionUnits">E.</param>
 /// <param name="ScoreTotal">Sum of all scores, Q32.32.</param>
 /// <param name="Provers">By ascending address; only those with a score.</param>
-public sealed record FrameReward(
+sealed record FrameReward(
     UInt128 BasisUnits, ulong WorldStateBytes, ulong EmissionDifficulty, UInt128 EmissionUnits, UInt128 ScoreTotal,
     IReadOnlyList<ProverReward> Provers) : ICanonical<FrameReward>
 {

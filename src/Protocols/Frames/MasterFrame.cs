@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="ParentSelector">Selector of the pulse before; zero at 0.</param>
 /// <param name="Difficulty">Squarings; constant on a network.</param>
 /// <param name="VdfOutput">y || pi.</param>
-public sealed record MasterFrame(
+sealed record MasterFrame(
     ulong Number, Bytes32 ParentSelector, uint Difficulty, ReadOnlyMemory<byte> VdfOutput) : ICanonical<MasterFrame>
 {
     internal const int BytesMin = 8 + 32 + 4 + 4;

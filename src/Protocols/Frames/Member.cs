@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>The membership state. Only Active members lead, prove and sign.</summary>
-public enum MemberState : byte
+enum MemberState : byte
 {
     Joining = 1,
     Active = 2,
@@ -23,7 +23,7 @@ public enum MemberState : byte
 /// <param name="State">See <see cref="MemberState"/>.</param>
 /// <param name="LastActive">Number of the newest frame with an accepted proof of it; its join frame before that.
 /// From chain level 2 on, a missed turn also sets it.</param>
-public sealed record Member(
+sealed record Member(
     Bytes32 Shard, Bytes32 Address, Bytes32 PublicKey, ulong JoinFrame, ulong Seniority, MemberState State,
     ulong LastActive) : ICanonical<Member>
 {
@@ -62,7 +62,7 @@ public sealed record Member(
 /// <param name="Accrued">Units of executed frames that are not final.</param>
 /// <param name="Confirmed">Units of final frames.</param>
 /// <param name="ClaimedUpTo">The last frame whose units were minted.</param>
-public sealed record ScoreEntry(Bytes32 Prover, UInt128 Score, UInt128 Accrued, UInt128 Confirmed, ulong ClaimedUpTo)
+sealed record ScoreEntry(Bytes32 Prover, UInt128 Score, UInt128 Accrued, UInt128 Confirmed, ulong ClaimedUpTo)
     : ICanonical<ScoreEntry>
 {
     public Bytes32 ValueHash() => ChainHashes.Score.Of(Canonical.ToArray(this));

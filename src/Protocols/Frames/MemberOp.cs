@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>The kind of a membership request. Membership covers the filter and all its shards.</summary>
-public enum MemberWish : byte
+enum MemberWish : byte
 {
     /// <summary>Start joining, and receive the members' data.</summary>
     Join = 1,
@@ -41,7 +41,7 @@ public enum MemberWish : byte
 /// <param name="Frame">Number of the head at signing. A member's later request replaces an earlier one.</param>
 /// <param name="PublicKey">Ed25519.</param>
 /// <param name="Signature">Over H_qa/member(C(1-5)).</param>
-public sealed record MemberOp(
+sealed record MemberOp(
     Bytes32 Filter, Bytes32 Subject, MemberWish Wish, ulong Frame, Bytes32 PublicKey, ReadOnlyMemory<byte> Signature)
     : ICanonical<MemberOp>
 {

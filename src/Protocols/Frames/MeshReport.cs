@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="Reporter">Consensus address.</param>
 /// <param name="Entries">By rising address, each once.</param>
 /// <param name="Signature">Ed25519 over H_qa/mesh(C(1-4)).</param>
-public sealed record MeshReport(
+sealed record MeshReport(
     Bytes32 Filter, uint Epoch, Bytes32 Reporter, IReadOnlyList<MeshEntry> Entries, ReadOnlyMemory<byte> Signature)
     : ICanonical<MeshReport>
 {
@@ -48,7 +48,7 @@ public sealed record MeshReport(
 
 /// <param name="Peer">Consensus address.</param>
 /// <param name="Score">q = floor(255 clamp(S, 0, 200) / 200).</param>
-public readonly record struct MeshEntry(Bytes32 Peer, byte Score)
+readonly record struct MeshEntry(Bytes32 Peer, byte Score)
 {
     internal const int BytesExact = 32 + 1;
 }

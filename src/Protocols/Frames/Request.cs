@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Frames;
 
 /// <summary>What a request asks for. <see cref="HypergraphOps"/> is refused as <see cref="FrameReject.BadRequest"/>.
 /// </summary>
-public enum RequestKind : byte
+enum RequestKind : byte
 {
     Transfer = 1,
     Split = 2,
@@ -39,7 +39,7 @@ public enum RequestKind : byte
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>
-public interface IRequestBody
+interface IRequestBody
 {
     RequestKind Kind { get; }
 
@@ -56,7 +56,7 @@ public interface IRequestBody
 /// <param name="Expires">The last frame that may include it, at most 1,024 ahead.</param>
 /// <param name="PublicKey">The signer.</param>
 /// <param name="Signature">Ed25519 over the request hash.</param>
-public sealed record Request(
+sealed record Request(
     Bytes32 Filter, byte Kind, ulong Nonce, ReadOnlyMemory<byte> Body, Bytes32 FeeCoin, UInt128 Fee, ulong Expires,
     Bytes32 PublicKey, ReadOnlyMemory<byte> Signature) : ICanonical<Request>
 {

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Frames;
 /// <summary>The body of a reshard request (kind 10): split all shards in two, or merge them in pairs.</summary>
 /// <param name="Generation">The generation of the new shards, which makes the request idempotent.</param>
 /// <param name="ShardBits">There will be 2^bits shards.</param>
-public sealed record Reshard(uint Generation, byte ShardBits) : ICanonical<Reshard>
+sealed record Reshard(uint Generation, byte ShardBits) : ICanonical<Reshard>
 {
     public void Write(CanonicalWriter writer)
     {

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="Bytes">Bytes in the chunks.</param>
 /// <param name="IndexRoot">Zero, or the format and the full chunk count of a sum trie.</param>
 /// <param name="Segments">Segments of the index, or <see cref="Last"/>.</param>
-public sealed record ShardEntry(
+sealed record ShardEntry(
     Bytes32 ShardId, Bytes32 ContentRoot, Bytes32 ChunkRoot, uint LeafCount, ulong Bytes, Bytes32 IndexRoot,
     uint Segments) : ICanonical<ShardEntry>
 {
@@ -60,4 +60,4 @@ public sealed record ShardEntry(
 /// <summary>How many batches of one author a shard entry covers.</summary>
 /// <param name="Author">Ed25519 key of the node that wrote the batches.</param>
 /// <param name="Sequence">The newest covered batch, from 1.</param>
-public readonly record struct AuthorCut(Bytes32 Author, ulong Sequence);
+readonly record struct AuthorCut(Bytes32 Author, ulong Sequence);

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Frames;
 /// ascending address. It has minimal length, and unused bits are zero.</param>
 /// <param name="Signatures">64 bytes each, in the order of the bits.</param>
 /// <param name="Cut">The batches the entry covers, by ascending author.</param>
-public sealed record ShardUpdate(
+sealed record ShardUpdate(
     ShardEntry Entry, ulong BaseFrame, ReadOnlyMemory<byte> Bitmask, IReadOnlyList<ReadOnlyMemory<byte>> Signatures,
     IReadOnlyList<AuthorCut> Cut) : ICanonical<ShardUpdate>
 {

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="Steps">Chunks opened: k' = min(k, leaf count).</param>
 /// <param name="Chunks">In step order, at most 1,024 bytes each.</param>
 /// <param name="Proof">Opens them in ascending order.</param>
-public sealed record StorageBody(
+sealed record StorageBody(
     Bytes32 ShardId, Bytes32 Root, uint LeafCount, ushort Steps, IReadOnlyList<ReadOnlyMemory<byte>> Chunks,
     ChunkProof Proof) : ICanonical<StorageBody>
 {

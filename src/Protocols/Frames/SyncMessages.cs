@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Frames;
 /// <summary>Messages of <c>/quilactors/sync/1</c>: u8 kind, then the canonical record. A request has an odd kind, its
 /// reply the next even one. A holder that lacks something answers with fewer items, or with <see cref="NotKept"/>.
 /// </summary>
-public abstract record SyncMessage
+abstract record SyncMessage
 {
     public const string ProtocolId = "/quilactors/sync/1";
 
@@ -63,7 +63,7 @@ public abstract record SyncMessage
 /// <param name="FinalSelector">The genesis selector while the final number is 0, which shows whether two nodes share a
 /// genesis.</param>
 /// <param name="MmrRoot">Of the head's header.</param>
-public sealed record SyncStatus(
+sealed record SyncStatus(
     Bytes32 Filter, ulong FinalNumber, Bytes32 FinalSelector, ulong HeadNumber, Bytes32 HeadSelector, Bytes32 MmrRoot,
     ulong MasterNumber)
 {
@@ -83,14 +83,14 @@ public sealed record SyncStatus(
 }
 
 /// <summary>Sends this node's status and asks for the peer's.</summary>
-public sealed record StatusRequest(SyncStatus Status) : SyncMessage
+sealed record StatusRequest(SyncStatus Status) : SyncMessage
 {
     internal override byte Kind => 1;
 
     internal override void WriteContent(CanonicalWriter writer) => Status.Write(writer);
 }
 
-public sealed record StatusReply(SyncStatus Status) : SyncMessage
+sealed record StatusReply(SyncStatus Status) : SyncMessage
 {
     internal override byte Kind => 2;
 
@@ -98,7 +98,7 @@ public sealed record StatusReply(SyncStatus Status) : SyncMessage
 }
 
 /// <summary>Asks for the selectors of the head's branch at these numbers (at most 64).</summary>
-public sealed record GetSelectors(Bytes32 Filter, IReadOnlyList<ulong> Numbers) : SyncMessage
+sealed record GetSelectors(Bytes32 Filter, IReadOnlyList<ulong> Numbers) : SyncMessage
 {
     internal override byte Kind => 3;
 
@@ -119,7 +119,7 @@ public sealed record GetSelectors(Bytes32 Filter, IReadOnlyList<ulong> Numbers) 
 }
 
 /// <summary>The selectors in the requested order; zero where the branch has no such frame.</summary>
-public sealed record SelectorsReply(IReadOnlyList<Bytes32> Selectors) : SyncMessage
+sealed record SelectorsReply(IReadOnlyList<Bytes32> Selectors) : SyncMessage
 {
     internal override byte Kind => 4;
 
@@ -131,7 +131,7 @@ public sealed record SelectorsReply(IReadOnlyList<Bytes32> Selectors) : SyncMess
 /// <param name="From">The first number.</param>
 /// <param name="Count">1 to 256.</param>
 /// <param name="BytesMax">The limit on their total size, at most 4 MiB. The first frame is sent regardless.</param>
-public sealed record GetFrames(Bytes32 Filter, ulong From, int Count, int BytesMax) : SyncMessage
+sealed record GetFrames(Bytes32 Filter, ulong From, int Count, int BytesMax) : SyncMessage
 {
     internal override byte Kind => 5;
 
@@ -156,7 +156,7 @@ public sealed record GetFrames(Bytes32 Filter, ulong From, int Count, int BytesM
 }
 
 /// <summary>Consecutive frames from the asked number on.</summary>
-public sealed record FramesReply(IReadOnlyList<Frame> Frames) : SyncMessage
+sealed record FramesReply(IReadOnlyList<Frame> Frames) : SyncMessage
 {
     internal override byte Kind => 6;
 
@@ -164,7 +164,7 @@ public sealed record FramesReply(IReadOnlyList<Frame> Frames) : SyncMessage
 }
 
 /// <summary>Asks for a work proof by the body digest in its summary.</summary>
-public sealed record GetWork(Bytes32 BodyDigest) : SyncMessage
+sealed record GetWork(Bytes32 BodyDigest) : SyncMessage
 {
     internal override byte Kind => 7;
 
@@ -172,7 +172,7 @@ public sealed record GetWork(Bytes32 BodyDigest) : SyncMessage
 }
 
 /// <summary>The proof, or nothing where it is not held.</summary>
-public sealed record WorkReply(WorkProof? Proof) : SyncMessage
+sealed record WorkReply(WorkProof? Proof) : SyncMessage
 {
     internal override byte Kind => 8;
 
@@ -189,7 +189,7 @@ public sealed record WorkReply(WorkProof? Proof) : SyncMessage
 /// <summary>Asks for pulses of the master clock.</summary>
 /// <param name="From">The first number.</param>
 /// <param name="Count">1 to 256.</param>
-public sealed record GetMasters(ulong From, int Count) : SyncMessage
+sealed record GetMasters(ulong From, int Count) : SyncMessage
 {
     internal override byte Kind => 9;
 
@@ -201,7 +201,7 @@ public sealed record GetMasters(ulong From, int Count) : SyncMessage
 }
 
 /// <summary>Consecutive pulses from the asked number on.</summary>
-public sealed record MastersReply(IReadOnlyList<MasterFrame> Masters) : SyncMessage
+sealed record MastersReply(IReadOnlyList<MasterFrame> Masters) : SyncMessage
 {
     internal override byte Kind => 10;
 
@@ -211,7 +211,7 @@ public sealed record MastersReply(IReadOnlyList<MasterFrame> Masters) : SyncMess
 /// <summary>The requested frames, selectors or pulses have been pruned.</summary>
 /// <param name="IsOfPulses">True for pulses, false for frames.</param>
 /// <param name="From">The first number that it still has.</param>
-public sealed record NotKept(bool IsOfPulses, ulong From) : SyncMessage
+sealed record NotKept(bool IsOfPulses, ulong From) : SyncMessage
 {
     internal override byte Kind => 12;
 
@@ -256,7 +256,7 @@ sealed record VotesReply(Checkpoint Head, FinalityCertificate? Proof, Vote? Vote
 
 /// <summary>Asks for a part of the peer's newest state snapshot.</summary>
 /// <param name="Offset">The byte offset of the part.</param>
-public sealed record GetStart(Bytes32 Filter, uint Offset) : SyncMessage
+sealed record GetStart(Bytes32 Filter, uint Offset) : SyncMessage
 {
     internal override byte Kind => 13;
 
@@ -273,7 +273,7 @@ public sealed record GetStart(Bytes32 Filter, uint Offset) : SyncMessage
 /// <param name="BytesTotal">The size of the whole snapshot.</param>
 /// <param name="Offset">As asked.</param>
 /// <param name="Bytes">At most 4 MiB; empty past the end.</param>
-public sealed record StartPart(
+sealed record StartPart(
     ulong Number, Bytes32 Digest, uint BytesTotal, uint Offset, ReadOnlyMemory<byte> Bytes) : SyncMessage
 {
     internal override byte Kind => 14;

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>A frame that is voted on: frame 0, and every <c>CheckpointFrames</c>-th one.</summary>
-public readonly record struct Checkpoint(ulong Number, Bytes32 Selector)
+readonly record struct Checkpoint(ulong Number, Bytes32 Selector)
 {
     internal const int BytesExact = Bytes32.Length + 8;
 
@@ -35,7 +35,7 @@ public readonly record struct Checkpoint(ulong Number, Bytes32 Selector)
 /// <param name="Target">The newest checkpoint of its head's branch.</param>
 /// <param name="Voter">Consensus address.</param>
 /// <param name="Signature">Ed25519 over H_qa/vote(C(1-6)).</param>
-public sealed record Vote(
+sealed record Vote(
     Bytes32 Filter, Checkpoint Source, Checkpoint Target, Bytes32 Voter, ReadOnlyMemory<byte> Signature)
     : ICanonical<Vote>
 {
@@ -81,7 +81,7 @@ public sealed record Vote(
 /// <param name="Bitmask">The signers: bit i, counted from the top of byte 0, is the i-th voter by ascending address. It
 /// has minimal length, and unused bits are zero.</param>
 /// <param name="Signatures">Of their votes, in the order of the bits.</param>
-public sealed record FinalityCertificate(
+sealed record FinalityCertificate(
     Bytes32 Filter, Checkpoint Source, Checkpoint Target, ReadOnlyMemory<byte> Bitmask,
     IReadOnlyList<ReadOnlyMemory<byte>> Signatures) : ICanonical<FinalityCertificate>
 {
@@ -123,7 +123,7 @@ public sealed record FinalityCertificate(
 /// <param name="Vote">The vote.</param>
 /// <param name="Proof">That its source is justified; null where that is frame 0. A repeated vote may instead carry a
 /// certificate for its target or a later checkpoint.</param>
-public sealed record ProvedVote(Vote Vote, FinalityCertificate? Proof) : ICanonical<ProvedVote>
+sealed record ProvedVote(Vote Vote, FinalityCertificate? Proof) : ICanonical<ProvedVote>
 {
     public void Write(CanonicalWriter writer)
     {

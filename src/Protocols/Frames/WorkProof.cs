@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>What a work proof proves.</summary>
-public enum WorkKind : byte
+enum WorkKind : byte
 {
     Storage = 1,
 
@@ -22,7 +22,7 @@ public enum WorkKind : byte
 /// <param name="Segments">The shard.</param>
 /// <param name="Body">C(StorageBody), preceded in kind 2 by an index proof.</param>
 /// <param name="Signature">Ed25519 over H_qa/work(C(1-6) || bodyDigest).</param>
-public sealed record WorkProof(
+sealed record WorkProof(
     byte Kind, Bytes32 Filter, ulong Frame, Bytes32 Selector, Bytes32 Prover, IReadOnlyList<Bytes32> Segments,
     ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Signature) : ICanonical<WorkProof>
 {
@@ -50,7 +50,7 @@ public sealed record WorkProof(
 /// <summary>A work proof without its body, as a frame holds it.</summary>
 /// <param name="BodyDigest">H_qa/work(body).</param>
 /// <inheritdoc cref="WorkProof"/>
-public sealed record WorkSummary(
+sealed record WorkSummary(
     byte Kind, Bytes32 Filter, ulong Frame, Bytes32 Selector, Bytes32 Prover, IReadOnlyList<Bytes32> Segments,
     Bytes32 BodyDigest, ReadOnlyMemory<byte> Signature) : ICanonical<WorkSummary>
 {

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>How an atom's data address was derived. The values are part of the wire format.</summary>
-public enum AddressMode : byte
+enum AddressMode : byte
 {
     /// <summary>The caller chose it.</summary>
     Chosen = 0,
@@ -13,7 +13,7 @@ public enum AddressMode : byte
 }
 
 /// <summary>A member of a hyperedge: role, position inside the role, and the atom. A target may repeat.</summary>
-public readonly record struct Member(uint Role, ushort Position, AtomKey Target)
+readonly record struct Member(uint Role, ushort Position, AtomKey Target)
 {
     public const int Length = 4 + 2 + AtomKey.Length;
 }
@@ -29,7 +29,7 @@ public readonly record struct Member(uint Role, ushort Position, AtomKey Target)
 /// <param name="SchemaHash">Zero for built-in types.</param>
 /// <param name="Body">Canonical fields of the type.</param>
 /// <param name="Members">Ascending by (role, position); none for a vertex, 1 to 4,095 for a hyperedge.</param>
-public sealed record AtomContent(
+sealed record AtomContent(
     AtomKind Kind, AtomId Id, uint Incarnation, AddressMode AddressMode, UInt128 Salt, string TypeIri,
     Bytes32 SchemaHash, ReadOnlyMemory<byte> Body, IReadOnlyList<Member> Members)
 {

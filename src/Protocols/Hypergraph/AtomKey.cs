@@ -4,14 +4,14 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The two kinds of atoms. The values are on the wire.</summary>
-public enum AtomKind : byte
+enum AtomKind : byte
 {
     Vertex = 1,
     Hyperedge = 2,
 }
 
 /// <summary>An atom's address. 66 bytes: application || data address || segment u16.</summary>
-public readonly record struct AtomId(Bytes32 App, Bytes32 Data, ushort Segment) : IComparable<AtomId>
+readonly record struct AtomId(Bytes32 App, Bytes32 Data, ushort Segment) : IComparable<AtomId>
 {
     public const int Length = 66;
 
@@ -39,7 +39,7 @@ public readonly record struct AtomId(Bytes32 App, Bytes32 Data, ushort Segment) 
 }
 
 /// <summary>The unique key of an atom. 67 bytes: kind || id.</summary>
-public readonly record struct AtomKey(AtomKind Kind, AtomId Id) : IComparable<AtomKey>
+readonly record struct AtomKey(AtomKind Kind, AtomId Id) : IComparable<AtomKey>
 {
     public const int Length = 1 + AtomId.Length;
 

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// H("QA/hg/batch/v1" || all before sig). In version 1, which is read and not written, each op has a u32 length and is
 /// signed itself. Version 3 carries ops of an older shard, whoever wrote them: each has its author before it.
 /// Version 4 has the same layout, for ops from the losing branch of a forked log.</summary>
-public sealed class Batch
+sealed class Batch
 {
     /// <summary>A batch with this many ops is retained in its encoded form.</summary>
     internal const int ManyOps = 256;
@@ -202,7 +202,7 @@ public sealed class Batch
 }
 
 /// <summary>A shard of an application.</summary>
-public readonly record struct ShardName(Bytes32 App, uint Number)
+readonly record struct ShardName(Bytes32 App, uint Number)
 {
     /// <summary>The 32-byte shard id of entries and proofs on the chain.</summary>
     public Bytes32 Address => ShardPlacement.ShardAddress(App, Number);

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>A hybrid logical clock: 48-bit milliseconds since 1970 || 16-bit counter. It is monotonic and stays ahead
 /// of every timestamp that it has observed.</summary>
-public sealed class HybridClock
+sealed class HybridClock
 {
     public ulong Last { get; private set; }
 

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Limits of the data model; what is beyond one is refused as <see cref="OpRefusal.TooLarge"/> or does not
 /// decode. Sizes in bytes.</summary>
-public static class HypergraphLimits
+static class HypergraphLimits
 {
     public const int BodyBytesMax = 64 << 10;
 

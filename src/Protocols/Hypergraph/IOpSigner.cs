@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Signs ops and batches with the node's key.</summary>
-public interface IOpSigner
+interface IOpSigner
 {
     /// <summary>Ed25519 public key: the author of its ops.</summary>
     Bytes32 PublicKey { get; }

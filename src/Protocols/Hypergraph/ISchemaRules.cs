@@ -5,11 +5,11 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <summary>An atom's reference to a blob, which every replica of the shard stores.</summary>
 /// <param name="Hash">SHA-256 of the bytes; their address.</param>
 /// <param name="Size">Their length.</param>
-public readonly record struct BlobRef(Bytes32 Hash, uint Size);
+readonly record struct BlobRef(Bytes32 Hash, uint Size);
 
 /// <summary>The rules that an application's types add to the data model. They must be pure and identical on all
 /// replicas; a rule that read state would make them diverge.</summary>
-public interface ISchemaRules
+interface ISchemaRules
 {
     /// <summary>Whether the body of a built-in type has that type's form. Types it does not know are well formed.
     /// </summary>
@@ -31,7 +31,7 @@ public interface ISchemaRules
     internal int BodyBytesMaxOf(string typeIri) => HypergraphLimits.BodyBytesMax;
 }
 
-public static class SchemaRules
+static class SchemaRules
 {
     /// <summary>The blob an atom names, if any.</summary>
     public static BlobRef? BlobOf(this ISchemaRules rules, AtomContent content)

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Hashes of type and property names.</summary>
-public static class Names
+static class Names
 {
     /// <summary>IRI prefix of the hypergraph's own vocabulary.</summary>
     public const string Prefix = "urn:quilactors:hg#";

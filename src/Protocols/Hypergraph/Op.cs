@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <param name="Hlc">48-bit milliseconds since 1970 || 16-bit counter.</param>
 /// <param name="Author">Ed25519 key.</param>
 /// <param name="OpHash">Hash of the op.</param>
-public readonly record struct Stamp(ulong Hlc, Bytes32 Author, Bytes32 OpHash) : IComparable<Stamp>
+readonly record struct Stamp(ulong Hlc, Bytes32 Author, Bytes32 OpHash) : IComparable<Stamp>
 {
     public int CompareTo(Stamp other)
     {
@@ -28,7 +28,7 @@ public readonly record struct Stamp(ulong Hlc, Bytes32 Author, Bytes32 OpHash) :
 /// <summary>A timestamped operation. An addition is the record itself, and its hash is the recordHash H("QA/hg/rec/v1"
 /// || all before sig); other ops use H("QA/hg/op/v1" || all before sig). It is either signed with Ed25519 over that
 /// hash or covered by the signature of its batch.</summary>
-public sealed class Op
+sealed class Op
 {
     const byte Version = 1;
     const int SignatureBytes = 64;

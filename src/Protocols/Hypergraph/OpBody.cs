@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>An operation without timestamp and signature. There are exactly five kinds, and each targets one
 /// incarnation of an atom.</summary>
-public abstract record OpBody
+abstract record OpBody
 {
     /// <summary>The estimated size of an op without its payload.</summary>
     const int OverheadBytes = 256;
@@ -43,7 +43,7 @@ enum OpCode : byte
 }
 
 /// <summary>Adds an atom.</summary>
-public sealed record AddAtom(AtomContent Content) : OpBody
+sealed record AddAtom(AtomContent Content) : OpBody
 {
     public override AtomKey Key => Content.Key;
 
@@ -55,7 +55,7 @@ public sealed record AddAtom(AtomContent Content) : OpBody
 }
 
 /// <summary>Removes one incarnation of an atom. It also counts when it arrives before the addition.</summary>
-public sealed record RemoveAtom(AtomKey Atom, uint Inc) : OpBody
+sealed record RemoveAtom(AtomKey Atom, uint Inc) : OpBody
 {
     public override AtomKey Key => Atom;
 
@@ -71,7 +71,7 @@ public sealed record RemoveAtom(AtomKey Atom, uint Inc) : OpBody
 }
 
 /// <summary>Sets a single-valued register; null = no value. The last writer by (hlc, author, opHash) wins.</summary>
-public sealed record SetValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value? Value) : OpBody
+sealed record SetValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value? Value) : OpBody
 {
     public override AtomKey Key => Atom;
 
@@ -90,7 +90,7 @@ public sealed record SetValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value?
 }
 
 /// <summary>Adds a value to a set-valued register; its dot is the op's hash.</summary>
-public sealed record AddValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value Value) : OpBody
+sealed record AddValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value Value) : OpBody
 {
     public override AtomKey Key => Atom;
 
@@ -108,7 +108,7 @@ public sealed record AddValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value 
 }
 
 /// <summary>Removes values of a set-valued register by their dots: 1 to 1,024, ascending.</summary>
-public sealed record RemoveValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, IReadOnlyList<Bytes32> Dots) : OpBody
+sealed record RemoveValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, IReadOnlyList<Bytes32> Dots) : OpBody
 {
     public override AtomKey Key => Atom;
 

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Why an op fails stateless validation, which gives the same result on every replica. Applying an accepted op
 /// never fails.</summary>
-public enum OpRefusal
+enum OpRefusal
 {
     None,
     NotCanonical,

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>An immutable list of encoded ops that are decoded lazily. There may be millions, and objects would take
 /// several times the memory.</summary>
-public sealed class OpSequence : IReadOnlyCollection<Op>
+sealed class OpSequence : IReadOnlyCollection<Op>
 {
     readonly ReadOnlyMemory<byte> _bytes;
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Signs with an Ed25519 seed of 32 bytes.</summary>
-public sealed class OpSigner(ReadOnlyMemory<byte> seed) : IOpSigner
+sealed class OpSigner(ReadOnlyMemory<byte> seed) : IOpSigner
 {
     // To expand the seed takes as long as to sign.
     readonly byte[] _expanded = Ed25519.Expand(seed.Span);

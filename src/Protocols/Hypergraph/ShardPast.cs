@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <param name="Author">The author's public key.</param>
 /// <param name="Sequence">The sequence number of the last batch.</param>
 /// <param name="Hash">The hash of the last batch.</param>
-public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Hash)
+readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Hash)
 {
     internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<LogEnd> ends)
     {
@@ -30,7 +30,7 @@ public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Has
 /// <param name="Hlc">The largest timestamp.</param>
 /// <param name="Begun">When the shard's first op was written.</param>
 /// <param name="Ops">The ops that have not been superseded.</param>
-public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Begun, OpSequence Ops)
+sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Begun, OpSequence Ops)
 {
     const byte Version = 1;
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <summary>Hash partitioning: an address belongs to the shard given by the first d bits of H("QA/hg/shard/v1" || app
 /// || data). In the genesis these bits are the shard number. Each resharding creates a generation whose numbers are
 /// 10,000 x generation + 1,000 x d + these bits, so a number is never reused and fully describes its shard.</summary>
-public sealed record ShardPlacement
+sealed record ShardPlacement
 {
     public const int ShardBitsMax = 16;
 

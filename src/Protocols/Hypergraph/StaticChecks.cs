@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Checks that depend on an op and its type alone, so every replica comes to the same answer in any state.
 /// </summary>
-public static class StaticChecks
+static class StaticChecks
 {
     const string ReservedPrefix = "urn:quilactors:";
 

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The types of values. The numbers are on the wire.</summary>
-public enum ValueTag : byte
+enum ValueTag : byte
 {
     Bool = 1, I8, I16, I32, I64, U8, U16, U32, U64, F32, F64,
 
@@ -27,7 +27,7 @@ public enum ValueTag : byte
 
 /// <summary>One typed value in its canonical form: tag u8 || body. Two values are equal when their bytes are; floats
 /// have one NaN and keep -0.0.</summary>
-public sealed class Value : IEquatable<Value>
+sealed class Value : IEquatable<Value>
 {
     const uint CanonicalNan32 = 0x7FC00000;
     const ulong CanonicalNan64 = 0x7FF8000000000000;

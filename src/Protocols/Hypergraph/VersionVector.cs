@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>A version vector: the number of batches of each author, which defines a cut through a shard's logs.
 /// Immutable, sorted by author, without zero entries. Canonical form: list of (author 32, sequence u64).</summary>
-public sealed class VersionVector : IEquatable<VersionVector>
+sealed class VersionVector : IEquatable<VersionVector>
 {
     readonly (Bytes32 Author, ulong Sequence)[] _entries;
 

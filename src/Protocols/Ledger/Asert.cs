@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="AnchorFrame">Number of the anchor.</param>
 /// <param name="AnchorParentTime">The timestamp of its parent, in ms.</param>
 /// <param name="AnchorDifficulty">Of the anchor.</param>
-public readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, uint AnchorDifficulty)
+readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, uint AnchorDifficulty)
 {
     /// <summary>One in the fixed-point format of exponents.</summary>
     internal const int One = 65_536;

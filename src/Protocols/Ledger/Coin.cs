@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="Owner">A consensus address.</param>
 /// <param name="OriginFrame">The frame that made it; 0 for those of the genesis.</param>
 /// <param name="OriginSeq">Its index among the outputs of its origin.</param>
-public sealed record Coin(Bytes32 Id, UInt128 Amount, Bytes32 Owner, ulong OriginFrame, uint OriginSeq)
+sealed record Coin(Bytes32 Id, UInt128 Amount, Bytes32 Owner, ulong OriginFrame, uint OriginSeq)
     : ICanonical<Coin>
 {
     /// <summary>The most coins that one request can create or spend.</summary>

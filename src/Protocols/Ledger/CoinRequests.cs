@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Ledger;
 
 /// <summary>What a request does with coins.</summary>
-public interface ICoinRequest : IRequestBody;
+interface ICoinRequest : IRequestBody;
 
 /// <summary>Gives a whole coin to somebody.</summary>
-public sealed record Transfer(Bytes32 Coin, Bytes32 To) : ICoinRequest, ICanonical<Transfer>
+sealed record Transfer(Bytes32 Coin, Bytes32 To) : ICoinRequest, ICanonical<Transfer>
 {
     public RequestKind Kind => RequestKind.Transfer;
 
@@ -23,7 +23,7 @@ public sealed record Transfer(Bytes32 Coin, Bytes32 To) : ICoinRequest, ICanonic
 }
 
 /// <summary>Splits a coin into several with the same total value.</summary>
-public sealed record Split(Bytes32 Coin, IReadOnlyList<UInt128> Amounts) : ICoinRequest, ICanonical<Split>
+sealed record Split(Bytes32 Coin, IReadOnlyList<UInt128> Amounts) : ICoinRequest, ICanonical<Split>
 {
     public RequestKind Kind => RequestKind.Split;
 
@@ -43,7 +43,7 @@ public sealed record Split(Bytes32 Coin, IReadOnlyList<UInt128> Amounts) : ICoin
 
 /// <summary>Mints a coin from the signer's unclaimed earnings up to a final frame.</summary>
 /// <param name="Proof">A certificate that finalizes its source, so its target must be the next checkpoint.</param>
-public sealed record Claim(FinalityCertificate Proof) : ICoinRequest, ICanonical<Claim>
+sealed record Claim(FinalityCertificate Proof) : ICoinRequest, ICanonical<Claim>
 {
     public RequestKind Kind => RequestKind.MintClaim;
 
@@ -55,7 +55,7 @@ public sealed record Claim(FinalityCertificate Proof) : ICoinRequest, ICanonical
 }
 
 /// <summary>Merges several coins into one.</summary>
-public sealed record Merge(IReadOnlyList<Bytes32> Coins) : ICoinRequest, ICanonical<Merge>
+sealed record Merge(IReadOnlyList<Bytes32> Coins) : ICoinRequest, ICanonical<Merge>
 {
     public RequestKind Kind => RequestKind.Merge;
 

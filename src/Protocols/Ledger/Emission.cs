@@ -3,7 +3,7 @@ using System.Numerics;
 namespace QuilActors.Protocols.Ledger;
 
 /// <summary>How many units a frame emits, from the size of the world state. 1 QUIL = 8,000,000,000 units.</summary>
-public static class Emission
+static class Emission
 {
     public const ulong UnitsPerQuil = 8_000_000_000;
     const int BasisShift = 50;

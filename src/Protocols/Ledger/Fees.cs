@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <summary>The minimum fees at one state of a chain. Fees are burned. The default value charges none.</summary>
 /// <param name="EmissionDifficulty">T of the emission formula.</param>
 /// <param name="WorldStateBytes">W; it counts as at least 1 GiB, as in the emission.</param>
-public readonly record struct Fees(ulong EmissionDifficulty, ulong WorldStateBytes)
+readonly record struct Fees(ulong EmissionDifficulty, ulong WorldStateBytes)
 {
     /// <summary>What a coin counts as, because every node keeps it in memory.</summary>
     internal const int CoinBytes = 1_024;

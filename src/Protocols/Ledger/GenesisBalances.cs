@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <summary>What a peer had before the chain began.</summary>
 /// <param name="Peer">Its id as a multihash of 34 bytes.</param>
 /// <param name="Quil">Whole QUIL.</param>
-public sealed record GenesisBalance(ReadOnlyMemory<byte> Peer, ulong Quil)
+sealed record GenesisBalance(ReadOnlyMemory<byte> Peer, ulong Quil)
 {
     public UInt128 Units => (UInt128)Quil * Emission.UnitsPerQuil;
 
@@ -22,7 +22,7 @@ public sealed record GenesisBalance(ReadOnlyMemory<byte> Peer, ulong Quil)
 /// <summary>A file of balances from before the chain, in one of the two forms that Quilibrium published:
 /// <c>[{"peerId": base58, "reward": "123"}]</c> or <c>{"rewards": [{"peer_id": base64, "token_balance": 123}]}</c>.
 /// </summary>
-public sealed class GenesisBalances
+sealed class GenesisBalances
 {
     /// <summary>Above any possible supply, yet small enough that a file's total cannot overflow.</summary>
     const ulong QuilMax = 1_000_000_000_000;

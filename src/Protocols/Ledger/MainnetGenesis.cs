@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="TimestampMs">Since 1970-01-01 UTC.</param>
 /// <param name="Difficulty">Squarings of its VDF proof.</param>
 /// <param name="ArchivePeers">Their ids, in the order of the file.</param>
-public sealed record MainnetGenesis(ulong Frame, long TimestampMs, uint Difficulty, IReadOnlyList<string> ArchivePeers)
+sealed record MainnetGenesis(ulong Frame, long TimestampMs, uint Difficulty, IReadOnlyList<string> ArchivePeers)
 {
     /// <summary>The end of the year 9999.</summary>
     const long TimestampMax = 253_402_300_799_999;

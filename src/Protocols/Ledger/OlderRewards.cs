@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Ledger;
 
 /// <summary>Policy of 1.4: a fixed amount per core and increment, whatever others do.</summary>
-public sealed class PreDuskReward : IRewardPolicy
+sealed class PreDuskReward : IRewardPolicy
 {
     public const ulong UnitsPerIncrement = 1_200_000;
 
@@ -23,7 +23,7 @@ public sealed class PreDuskReward : IRewardPolicy
 }
 
 /// <summary>Policy of 2.0.1: by the bits of the filter that a proof covers, halved with each ring.</summary>
-public sealed class MintReward : IRewardPolicy
+sealed class MintReward : IRewardPolicy
 {
     public const int ScaleMax = 256;
 
@@ -40,7 +40,7 @@ public sealed class MintReward : IRewardPolicy
 
 /// <summary>Policy of 2.1: by the share of the world that a prover holds, halved with each ring.</summary>
 /// <param name="emissionDifficulty">T of the generation formula.</param>
-public sealed class PomwReward(ulong emissionDifficulty) : IRewardPolicy
+sealed class PomwReward(ulong emissionDifficulty) : IRewardPolicy
 {
     const int RingsPaid = 63;
     const uint RingMembers = 8;

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Ledger;
 
 /// <summary>A request body with its fee and the coin that pays the fee.</summary>
-public sealed record PricedRequest(IRequestBody Body, Bytes32 FeeCoin = default, UInt128 Fee = default)
+sealed record PricedRequest(IRequestBody Body, Bytes32 FeeCoin = default, UInt128 Fee = default)
 {
     /// <summary>Builds the unsigned request.</summary>
     public Request ToRequest(Bytes32 filter, ulong nonce, ulong expires, Bytes32 publicKey) => new(
@@ -13,7 +13,7 @@ public sealed record PricedRequest(IRequestBody Body, Bytes32 FeeCoin = default,
 }
 
 /// <summary>Coin selection for payments and fees.</summary>
-public static class Payment
+static class Payment
 {
     /// <summary>The next merge, split or transfer of a payment, which ends by transferring a coin of the exact amount.
     /// Each step pays its fee from one of its inputs.</summary>

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="Name">E.g. <c>v2.1</c>.</param>
 /// <param name="Policy">Creates the policy for an emission difficulty.</param>
 /// <param name="Note">How its formula is applied to this chain's frames.</param>
-public sealed record RewardProfile(string Name, Func<ulong, IRewardPolicy> Policy, string Note)
+sealed record RewardProfile(string Name, Func<ulong, IRewardPolicy> Policy, string Note)
 {
     /// <summary>The name of the policy that this chain uses.</summary>
     public const string Own = "qa-1";
@@ -37,4 +37,4 @@ public sealed record RewardProfile(string Name, Func<ulong, IRewardPolicy> Polic
 /// <param name="To">The last frame; null for the head.</param>
 /// <param name="Epoch">Selects all frames of this epoch instead of a range.</param>
 /// <param name="Profiles">The reward rules of other releases to compare with.</param>
-public sealed record AccountQuery(ulong? From, ulong? To, ulong? Epoch, IReadOnlyList<RewardProfile> Profiles);
+sealed record AccountQuery(ulong? From, ulong? To, ulong? Epoch, IReadOnlyList<RewardProfile> Profiles);

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Ledger;
 /// over the sum of all scores. An index proof is a part of the storage proof and has no term of its own.</summary>
 /// <param name="slotMilliseconds">Length of a slot.</param>
 /// <param name="emissionDifficulty">T of the generation formula.</param>
-public sealed class ScoreUnitReward(int slotMilliseconds, ulong emissionDifficulty) : IRewardPolicy
+sealed class ScoreUnitReward(int slotMilliseconds, ulong emissionDifficulty) : IRewardPolicy
 {
     /// <summary>W is at least 1 GiB, so that an empty network does not emit without bound.</summary>
     public const ulong WorldStateBytesMin = 1UL << 30;

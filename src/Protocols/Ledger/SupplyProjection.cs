@@ -5,11 +5,11 @@ namespace QuilActors.Protocols.Ledger;
 /// <param name="WorldGib">Size of the world state in GiB; 0 where it does not count.</param>
 /// <param name="PerDay">Issued a day at that time.</param>
 /// <param name="Supply">The total supply.</param>
-public readonly record struct SupplyPoint(int Day, double WorldGib, double PerDay, double Supply);
+readonly record struct SupplyPoint(int Day, double WorldGib, double PerDay, double Supply);
 
 /// <summary>Projects the supply of QUIL from the published emission rules, assuming that the network grows
 /// exponentially with a fixed doubling time.</summary>
-public static class SupplyProjection
+static class SupplyProjection
 {
     /// <summary>The supply in QUIL on <see cref="Start"/>.</summary>
     public const double SupplyAtStart = 340e6;

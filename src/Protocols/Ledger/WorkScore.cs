@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Ledger;
 /// <summary>The work score of a frame, Q32.32: wS * sum_s floor(bytes_s * c_s / 2^(20+ring)) + wN * floor(q * 2^32 /
 /// 255) + (leader ? wL * 2^32 : 0) with c_s = clamp(8 * 2^32 / max(1, provers_s), 2^32, 8 * 2^32) and q the median mesh
 /// score. Only proved storage counts, and a member that has none and does not lead gets no mesh term.</summary>
-public static class WorkScore
+static class WorkScore
 {
     /// <summary>wS: per MiB proved.</summary>
     public const uint StorageWeight = 4;

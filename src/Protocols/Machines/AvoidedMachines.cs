@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Machines;
 
 /// <summary>Exponential backoff for machines that refused a shard or disconnected, since every attempt to move a shard
 /// interrupts it. The backoff resets when the machine accepts a shard or restarts. Times are monotonic.</summary>
-public sealed class AvoidedMachines
+sealed class AvoidedMachines
 {
     static readonly TimeSpan First = TimeSpan.FromSeconds(30), Longest = TimeSpan.FromMinutes(16);
 

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Machines;
 /// <summary>One machine's view of its node's cluster.</summary>
 /// <param name="Self">Its own address; see <see cref="Machine.Address"/>.</param>
 /// <param name="Machines">Those that are members, by name.</param>
-public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machines)
+sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machines)
 {
     /// <summary>The state before this machine has joined.</summary>
     public static ClusterState Alone { get; } = new("", []);
@@ -74,7 +74,7 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
 /// <summary>A machine as another one sees it.</summary>
 /// <param name="Machine">Its latest report.</param>
 /// <param name="IsReachable">Whether it answers.</param>
-public sealed record MachineState(Machine Machine, bool IsReachable)
+sealed record MachineState(Machine Machine, bool IsReachable)
 {
     /// <summary>See <see cref="MachineLag"/>; zero for the local machine.</summary>
     public TimeSpan Lag { get; init; }

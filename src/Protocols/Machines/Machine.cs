@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Machines;
 
 /// <summary>What a machine does for its node.</summary>
 [Flags]
-public enum MachineRoles : byte
+enum MachineRoles : byte
 {
     None = 0,
 
@@ -17,7 +17,7 @@ public enum MachineRoles : byte
 }
 
 /// <summary>A machine of a node's cluster, as it reports itself to the others.</summary>
-public sealed record Machine : ICanonical<Machine>
+sealed record Machine : ICanonical<Machine>
 {
     /// <summary>Bytes of a name.</summary>
     public const int NameMax = 64;

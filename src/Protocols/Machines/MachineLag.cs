@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Machines;
 
 /// <summary>Measures the round-trip time to another machine. Times are monotonic.</summary>
-public sealed class MachineLag
+sealed class MachineLag
 {
     TimeSpan _last;
     TimeSpan? _waitsSince;

@@ -7,10 +7,10 @@ namespace QuilActors.Protocols.Machines;
 /// <param name="Shards">Formatted by <see cref="ShardSpread.Tell"/>; empty for a change of leader.</param>
 /// <param name="From">The name of the previous machine.</param>
 /// <param name="To">The name of the new machine.</param>
-public sealed record MachineMove(Instant Time, string Shards, string From, string To);
+sealed record MachineMove(Instant Time, string Shards, string From, string To);
 
 /// <summary>The last moves that one machine has seen since it started.</summary>
-public sealed class MoveLog
+sealed class MoveLog
 {
     /// <summary>Older ones are forgotten.</summary>
     public const int MovesMax = 100;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Machines;
 /// <summary>Deterministic shard allocation and rebalancing. Groups are assigned to machines (their homes), and 2^d
 /// shards use the first 2^d groups. The first 2, 4, 8 ... groups are each balanced across the machines, so the shards
 /// stay balanced after resharding.</summary>
-public static class ShardSpread
+static class ShardSpread
 {
     /// <summary>Small enough for the whole allocation to fit into one cluster message.</summary>
     const uint Groups = 256;

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Machines;
 
 /// <summary>Round-robin selection of workers that skips those that recently timed out. A machine of an older version
 /// never answers.</summary>
-public sealed class WorkerTurns
+sealed class WorkerTurns
 {
     /// <summary>How long a worker is skipped, unless it restarts.</summary>
     public static readonly TimeSpan Rest = TimeSpan.FromMinutes(10);

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>RFC 4648 base32 in lower case without padding: the body of a multibase text that starts with b.</summary>
-public static class Base32
+static class Base32
 {
     const string Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 

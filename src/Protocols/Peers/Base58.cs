@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Peers;
 
 /// <summary>Base58 with Bitcoin's alphabet, no checksum. Its cost is quadratic, so both directions are bounded.
 /// </summary>
-public static class Base58
+static class Base58
 {
     /// <summary>Longest input of either direction: a peer id has 52 characters.</summary>
     public const int LengthMax = 256;

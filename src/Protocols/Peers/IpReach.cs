@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>The scope within which an address can be dialled, from narrowest to widest.</summary>
-public enum Reach
+enum Reach
 {
     /// <summary>Not dialable: a wildcard, multicast or link-local address.</summary>
     Nowhere,
@@ -19,7 +19,7 @@ public enum Reach
 }
 
 /// <summary>Classifies IP addresses by scope and host.</summary>
-public static class IpReach
+static class IpReach
 {
     /// <summary>The length of the IPv6 prefix that is treated as one host.</summary>
     public const int HostNetBits = 64;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>The key types of libp2p's PublicKey message, with their wire values.</summary>
-public enum KeyType
+enum KeyType
 {
     Rsa = 0,
     Ed25519 = 1,

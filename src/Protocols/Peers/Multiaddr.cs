@@ -8,7 +8,7 @@ using System.Text;
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>How the host of a <see cref="Multiaddr"/> is written; the numbers are the multicodec's.</summary>
-public enum HostKind
+enum HostKind
 {
     Ip4 = 0x04,
     Ip6 = 0x29,
@@ -19,7 +19,7 @@ public enum HostKind
 
 /// <summary>An address this node can dial: /ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT, with /p2p/ID when the peer is known.
 /// For a peer behind a relay, /p2p/RELAY/p2p-circuit follows the port. Other transports fail to decode.</summary>
-public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? Peer = null)
+sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? Peer = null)
 {
     /// <summary>Longest binary form that is read.</summary>
     public const int BytesMax = 512;

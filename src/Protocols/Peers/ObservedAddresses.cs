@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Peers;
 
 /// <summary>Our addresses as peers observe them, which reveals a NAT. One peer may err or lie, so an address is
 /// accepted once several hosts report it, and kept until they report another of the same family.</summary>
-public sealed class ObservedAddresses
+sealed class ObservedAddresses
 {
     public const int WitnessesMin = 2;
 

@@ -3,7 +3,7 @@ using System.Net;
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>Selects the addresses that a node advertises.</summary>
-public static class OwnAddresses
+static class OwnAddresses
 {
     /// <summary>The most addresses per node that are advertised, stored or dialled.</summary>
     public const int Max = 8;

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Peers;
 /// <param name="Ahead">The smallest offset consistent with the samples; negative if this clock is behind.</param>
 /// <param name="Peers">How many it was compared with.</param>
 /// <param name="IsOff">The offset exceeds the tolerance.</param>
-public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff)
+readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff)
 {
     /// <summary>How far the members' clocks differ when no majority agrees on the time; otherwise null.</summary>
     internal TimeSpan? Dispute { get; init; }
@@ -39,7 +39,7 @@ public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff
 /// skew it. A peer reads its clock between request and reply, so a slow connection or busy machine makes a sample
 /// imprecise, but never wrong.</summary>
 /// <param name="aheadMax">How far a clock may be off, ahead or behind.</param>
-public sealed class PeerClocks(TimeSpan aheadMax)
+sealed class PeerClocks(TimeSpan aheadMax)
 {
     /// <summary>A clock drifts by less than a tenth of a second meanwhile.</summary>
     static readonly TimeSpan _ageMax = TimeSpan.FromMinutes(10);
@@ -85,7 +85,7 @@ public sealed class PeerClocks(TimeSpan aheadMax)
 
 /// <summary>The message of <c>/quilactors/clock/1</c>: an empty request, answered with the time as i64 milliseconds
 /// since 1970-01-01 UTC.</summary>
-public static class ClockMessage
+static class ClockMessage
 {
     public const string ProtocolId = "/quilactors/clock/1";
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>The failure detector's result for one peer.</summary>
-public enum Heard
+enum Heard
 {
     /// <summary>No change.</summary>
     Same,
@@ -19,7 +19,7 @@ public enum Heard
 /// <summary>A timeout failure detector that finds unresponsive peers long before their connections time out. It polls
 /// an activity counter for each peer, and does no work between polls.</summary>
 /// <param name="limit">A peer that sends nothing for this long is unresponsive.</param>
-public sealed class PeerHearing(TimeSpan limit)
+sealed class PeerHearing(TimeSpan limit)
 {
     /// <summary>The number of polls per timeout.</summary>
     public const int Looks = 8;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Peers;
 
 /// <summary>A libp2p peer id: the multihash of the protobuf public key, identity (00) for keys of at most 42 bytes,
 /// else SHA-256 (12 20). Compared byte by byte. Text: base58btc; CIDv1 base32 (codec 72) is read too.</summary>
-public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>
+readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>
 {
     public const int BytesMax = 2 + InlineKeyBytesMax;
     const int InlineKeyBytesMax = 42;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Peers;
 
 /// <summary>A public key as libp2p encodes it: protobuf {1 type, 2 data}, deterministic, both fields present. Data:
 /// Ed25519 32 B raw, secp256k1 33 B compressed point, RSA and ECDSA a DER SubjectPublicKeyInfo.</summary>
-public sealed class PublicKey : IEquatable<PublicKey>
+sealed class PublicKey : IEquatable<PublicKey>
 {
     /// <summary>Longest data: an RSA key of 8192 bits has 1062 B.</summary>
     public const int DataBytesMax = 1280;

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Peers;
 
 /// <summary>How members sign: Ed25519, unless a simulation puts something cheaper in its place. A key is 32 bytes, a
 /// signature 64.</summary>
-public abstract class SignatureScheme
+abstract class SignatureScheme
 {
     /// <summary>The scheme of real networks.</summary>
     public static SignatureScheme Ed25519 { get; } = new Ed25519Scheme();

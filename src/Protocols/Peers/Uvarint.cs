@@ -3,7 +3,7 @@ using System.Buffers;
 namespace QuilActors.Protocols.Peers;
 
 /// <summary>The result of reading a uvarint: complete, incomplete or invalid.</summary>
-public enum UvarintStatus
+enum UvarintStatus
 {
     Done,
     NeedMore,
@@ -11,7 +11,7 @@ public enum UvarintStatus
 }
 
 /// <summary>libp2p's unsigned LEB128: minimal, at most 9 bytes (63 bits).</summary>
-public static class Uvarint
+static class Uvarint
 {
     public const int BytesMax = 9;
     public const ulong ValueMax = long.MaxValue;

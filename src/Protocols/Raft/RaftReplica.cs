@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Table;
 /// <param name="Active">The members that should become voters.</param>
 /// <param name="Guests">Non-voting members (joining, leaving or away). They receive the log and may make calls.</param>
 /// <param name="AreFounders">The active members are still those of the genesis.</param>
-public sealed record TableMembers(IReadOnlyList<Bytes32> Active, IReadOnlyList<Bytes32> Guests, bool AreFounders)
+sealed record TableMembers(IReadOnlyList<Bytes32> Active, IReadOnlyList<Bytes32> Guests, bool AreFounders)
 {
     /// <summary>Evicted or kicked: nobody waits for them.</summary>
     internal IReadOnlyList<Bytes32> Expelled { get; init; } = [];

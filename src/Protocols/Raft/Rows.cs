@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Table;
 
 /// <summary>A key-value row of the service table. In a list of changes, a null value deletes the key.</summary>
-public sealed record Row(string Key, byte[]? Value)
+sealed record Row(string Key, byte[]? Value)
 {
     /// <summary>The memory taken by a row's objects and its tree node.</summary>
     const int OverheadBytes = 128;
@@ -34,7 +34,7 @@ public sealed record Row(string Key, byte[]? Value)
 
 /// <summary>The Raft state machine's state: all rows, ordered by key. It is immutable, so snapshots and rollbacks cost
 /// nothing.</summary>
-public sealed class Rows
+sealed class Rows
 {
     readonly RowNode _root;
     readonly RowPager? _pager;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Os.Table;
 
 /// <summary>Size limits and Raft timeouts of the service table.</summary>
-public static class TableLimits
+static class TableLimits
 {
     /// <summary>The capacity of one lane of a peer channel.</summary>
     public const int MessageBytesMax = 4 << 20;

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Table;
 
 /// <summary>A journal event of the Raft log, encrypted and bound to its sequence number.</summary>
-public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
+sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
 {
     public const string Manifest = "os.table.v1";
 
@@ -20,7 +20,7 @@ public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
 /// immediately; whatever needs them durable waits for <see cref="WhenStored"/>. Log compaction is incremental, because
 /// one large snapshot would stall the replica: when the journal reaches twice the size of the rows, they are rewritten
 /// in chunks between other events, and all earlier events can then be deleted.</summary>
-public sealed class TableLog
+sealed class TableLog
 {
     internal const int DefaultSlackBytes = 2 << 20;
 

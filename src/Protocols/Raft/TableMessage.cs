@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os.Table;
 /// <summary>A Raft log position. Replicas at the same position have the same rows (Log Matching).</summary>
 /// <param name="Term">The term of the leader that wrote the entry; a term has at most one leader.</param>
 /// <param name="Index">The log index.</param>
-public readonly record struct Position(long Term, long Index)
+readonly record struct Position(long Term, long Index)
 {
     public bool IsBehind(Position other) => (Term, Index).CompareTo((other.Term, other.Index)) < 0;
 
@@ -40,7 +40,7 @@ sealed record RaftEntry(Position Previous, long Term, IReadOnlyList<Row> Changes
 }
 
 /// <summary>A Raft message, or a client call forwarded between replicas. Any may be lost or delayed.</summary>
-public abstract record TableMessage(long Term)
+abstract record TableMessage(long Term)
 {
     public const string ProtocolId = "/quilactors/table/1.0.0";
 

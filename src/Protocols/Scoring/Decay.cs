@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Scoring;
 
 /// <summary>The multiplicative decay of score counters: x = x * factor per interval, and 0 once below a floor.
 /// </summary>
-public static class Decay
+static class Decay
 {
     /// <summary>The factor that brings 1 down to <paramref name="decayToZero"/> after <paramref name="goneAfter"/>:
     /// decayToZero^(interval / goneAfter).</summary>

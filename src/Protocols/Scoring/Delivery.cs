@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Scoring;
 
 /// <summary>The delivery record of one message id: its senders and validation outcome. A router keeps many, so it
 /// derives its own per-message record from this class.</summary>
-public class Delivery
+class Delivery
 {
     /// <summary>Senders remembered per message; later ones earn nothing by it.</summary>
     public const int SendersMax = 256;

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Scoring;
 
 /// <summary>The parameters of P1 to P4 for one scored key (a topic or a one-bit mask). Weights of rewards are at least
 /// 0, of penalties at most 0; a weight of 0 switches its term off. Counters are messages.</summary>
-public sealed record KeyScoreSettings
+sealed record KeyScoreSettings
 {
     const double FirstDeliveriesDecayDefault = 0.9954, MeshDecay = 0.955, InvalidDecayDefault = 0.99954;
     const double RateMin = 0.05;

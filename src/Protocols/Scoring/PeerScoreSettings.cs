@@ -3,7 +3,7 @@ using System.Net;
 namespace QuilActors.Protocols.Scoring;
 
 /// <summary>The global peer score parameters: the cap, P5 to P7, decay and thresholds.</summary>
-public sealed record PeerScoreSettings
+sealed record PeerScoreSettings
 {
     public ScoreThresholds Thresholds { get; init; } = new();
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Scoring;
 
 /// <summary>GossipSub 1.1 peer scoring, driven by events and times that a router supplies. Scores are cached, and
 /// recomputed when read after a change or a tick. An unknown peer has score 0.</summary>
-public sealed class PeerScores(PeerScoreSettings settings)
+sealed class PeerScores(PeerScoreSettings settings)
 {
     readonly Dictionary<PeerId, ScoredPeer> _peers = [];
     readonly Dictionary<string, KeyScoreSettings> _keys = [];

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Scoring;
 
 /// <summary>A peer's score with every term, already weighted.</summary>
-public sealed record ScoreReport
+sealed record ScoreReport
 {
     /// <summary>The score that is worth 255.</summary>
     public const double QuantisedMax = 200;
@@ -42,7 +42,7 @@ public sealed record ScoreReport
 
 /// <summary>A peer's score on one topic or one-bit mask: counters, and points weighted by w1 to w4 but not yet by the
 /// key's weight t. The admin API shows it as it is.</summary>
-public readonly record struct KeyScore(
+readonly record struct KeyScore(
     string Key, double Weight, bool InMesh, double MeshSeconds, double FirstDeliveries, double MeshDeliveries,
     double InvalidMessages, double P1, double P2, double P3, double P3b, double P4)
 {

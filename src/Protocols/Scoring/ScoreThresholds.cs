@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Scoring;
 /// <param name="Graylist">Below: the whole RPC is ignored.</param>
 /// <param name="AcceptPeerExchange">Records from a PRUNE are taken only at or above.</param>
 /// <param name="OpportunisticGraft">A mesh whose median is below looks for better peers.</param>
-public sealed record ScoreThresholds(
+sealed record ScoreThresholds(
     double Gossip = -100,
     double Publish = -400,
     double Graylist = -1000,

@@ -13,7 +13,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Services;
 
 /// <summary>The outputs of the request router, <see cref="Desk"/>.</summary>
-public interface IDeskOutput
+interface IDeskOutput
 {
     void Send(Bytes32 to, TableMessage message);
 
@@ -27,7 +27,7 @@ public interface IDeskOutput
 /// <summary>The request router of the service table: it owns this node's Raft replica and forwards calls to the leader,
 /// or executes them if this node leads. Set the time with <see cref="At"/> before each input. After a batch of inputs
 /// call <see cref="Flush"/>, then write the log.</summary>
-public sealed class Desk
+sealed class Desk
 {
     /// <summary>The limit on this node's unanswered calls, and on the calls of all nodes queued at the
     /// leader.</summary>

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Services;
 /// asks the leader for its position. The snapshot is valid if it is from the leader's term, so that the response proves
 /// it committed, and no older than the leader's first response, so that it has every write acknowledged before the read
 /// began.</summary>
-public sealed class TableRead(TableLog log, Account account)
+sealed class TableRead(TableLog log, Account account)
 {
     (Position At, Rows Rows) _held;
     Position _awaited;

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Services;
 
 /// <summary>A snapshot of the service table as lazily generated triples. A null term is a wildcard.</summary>
-public sealed class TableView
+sealed class TableView
 {
     /// <summary>Estimates assume that one in this many resources has a given property value.</summary>
     const int Selectivity = 10;

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Transport;
 /// negotiation. Feed it with <see cref="Receive"/> and drain it with <see cref="TakeOutput"/>. If TLS is negotiated, it
 /// pauses in <see cref="ConnectionState.Tls"/>: the owner runs TLS, calls <see cref="OnCertificate"/> and
 /// <see cref="OnTls"/>, and then exchanges plaintext with it. Neither it nor its streams are thread-safe.</summary>
-public sealed class Connection : IYamuxEvents, IDisposable
+sealed class Connection : IYamuxEvents, IDisposable
 {
     const string NoiseId = "/noise", TlsId = "/tls/1.0.0";
 

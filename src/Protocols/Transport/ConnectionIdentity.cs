@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>The keys of one process on all its connections: the Ed25519 identity, the X25519 static key of Noise with
 /// its signature and the certificate of TLS, each made once. Dispose erases the secrets.</summary>
-public sealed class ConnectionIdentity : IDisposable
+sealed class ConnectionIdentity : IDisposable
 {
     internal const string YamuxId = "/yamux/1.0.0";
 

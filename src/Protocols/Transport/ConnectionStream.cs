@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>One stream of a <see cref="Connection"/>: negotiates its protocol, then carries bytes for its sink. Not
 /// thread-safe: the connection's owner serialises calls.</summary>
-public sealed class ConnectionStream : IYamuxStreamEvents
+sealed class ConnectionStream : IYamuxStreamEvents
 {
     readonly Connection _connection;
     readonly YamuxStream _stream;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>Splits a stream into messages of <c>uvarint length || bytes</c>. An excessive length fails before any
 /// allocation, and memory grows with the bytes received, not with those announced.</summary>
-public sealed class DelimitedReader(int bytesMax)
+sealed class DelimitedReader(int bytesMax)
 {
     const int FirstAllocationBytes = 16 * 1024;
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Protocols.Transport;
 
 /// <summary>Callbacks from a <see cref="Connection"/> to its owner, made while it processes input.</summary>
-public interface IConnectionEvents
+interface IConnectionEvents
 {
     /// <summary>Encrypted, authenticated and multiplexed from now on.</summary>
     void OnReady(PublicKey remote);

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>The reader of one stream. Callbacks run one at a time while the connection processes input, so they must be
 /// quick and must not block. Return flow-control credit only for consumed bytes.</summary>
-public interface IStreamSink
+interface IStreamSink
 {
     /// <summary>Our stream was negotiated; called before any other, only for streams we opened.</summary>
     void OnOpened(string protocolId);

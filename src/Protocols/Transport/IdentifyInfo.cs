@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>One message of /ipfs/id/1.0.0 or its push. In a push null means unchanged. Addresses of transports this
 /// node cannot dial are left out when reading.</summary>
-public sealed record IdentifyInfo
+sealed record IdentifyInfo
 {
     public const string IdentifyId = "/ipfs/id/1.0.0";
     public const string PushId = "/ipfs/id/push/1.0.0";

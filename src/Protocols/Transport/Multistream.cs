@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>One side of a multistream-select negotiation, without I/O. It never reads beyond the negotiation, since
 /// peers send data immediately after it.</summary>
-public sealed class Multistream
+sealed class Multistream
 {
     readonly MultistreamLineReader _reader = new();
     readonly IReadOnlyList<string>? _proposals;

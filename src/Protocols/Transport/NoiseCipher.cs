@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>One direction of a Noise channel: ChaCha20-Poly1305 with a counting nonce (4 zero bytes, u64 little
 /// endian). Not thread-safe.</summary>
-public sealed class NoiseCipher : IDisposable
+sealed class NoiseCipher : IDisposable
 {
     public const int TagBytes = 16;
     internal const int KeyBytes = 32;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>Noise_XX_25519_ChaChaPoly_SHA256 (Noise revision 34): e / e, ee, s, es / s, se. Messages without their
 /// length prefix. The secrets are copied and erased by Dispose.</summary>
-public sealed class NoiseHandshake : IDisposable
+sealed class NoiseHandshake : IDisposable
 {
     /// <summary>32 bytes, so it is h and ck itself, not its hash.</summary>
     const string Name = "Noise_XX_25519_ChaChaPoly_SHA256";

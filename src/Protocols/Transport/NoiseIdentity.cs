@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>The libp2p payload of a Noise handshake: it proves that the X25519 static key belongs to the identity
 /// key, and names the muxers.</summary>
-public static class NoiseIdentity
+static class NoiseIdentity
 {
     const string Prefix = "noise-libp2p-static-key:";
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Transport;
 
 /// <summary>/ipfs/ping/1.0.0: 32 random bytes come back. One stream carries any number of pings.</summary>
-public sealed class PingProtocol
+sealed class PingProtocol
 {
     public const string Id = "/ipfs/ping/1.0.0";
     public const int PayloadBytes = 32;

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>A peer's own statement of its addresses in a signed envelope (libp2p RFC 0002 and 0003). The sequence
 /// number grows with each new one; a lower one is old.</summary>
-public sealed record SignedPeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multiaddr> Addresses)
+sealed record SignedPeerRecord(PeerId Peer, ulong Sequence, IReadOnlyList<Multiaddr> Addresses)
 {
     const string Domain = "libp2p-peer-record";
     static ReadOnlySpan<byte> PayloadType => [0x03, 0x01];

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Transport;
 
 /// <summary>The one self-signed certificate of each side of a TLS connection (libp2p specs, tls/tls.md). Its extension
 /// names the identity key, which signs the certificate's own key.</summary>
-public static class TlsCertificate
+static class TlsCertificate
 {
     /// <summary>A longer certificate is not read.</summary>
     public const int BytesMax = 16 * 1024;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Transport;
 
 /// <summary>Bounds of one connection; units are in the names. See docs/reference/protocol.md, section 2.</summary>
-public static class TransportLimits
+static class TransportLimits
 {
     /// <summary>A multistream line without its length prefix, with its newline.</summary>
     public const int MultistreamLineBytesMax = 1024;

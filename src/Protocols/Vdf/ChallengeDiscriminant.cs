@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Vdf;
 
 /// <summary>The discriminant of one challenge in one profile, derived by a <see cref="DiscriminantDerivation"/> and by
 /// nothing else, so a verifier can trust it.</summary>
-public sealed class ChallengeDiscriminant
+sealed class ChallengeDiscriminant
 {
     readonly byte[] _challenge;
 

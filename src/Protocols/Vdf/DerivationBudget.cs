@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 
 /// <summary>A per-peer token bucket that limits discriminant derivations. A bogus challenge costs 160 ms of processor
 /// time at 2048 bits.</summary>
-public sealed class DerivationBudget
+sealed class DerivationBudget
 {
     /// <summary>The limit on tracked peers. At the limit full buckets are dropped, which loses nothing; if none is
     /// full, a new peer is refused.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>An LRU cache of derived discriminants, by challenge. Not thread-safe.</summary>
-public sealed class DiscriminantCache
+sealed class DiscriminantCache
 {
     public const int DefaultCapacity = 1024;
 

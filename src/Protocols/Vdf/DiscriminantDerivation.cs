@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Derives the discriminant of a challenge in steps of a primality test, or of eight at once: about 60 tests
 /// of 1 to 2 ms each at 2048 bits, the longest part of a verification.</summary>
-public sealed class DiscriminantDerivation : IDisposable
+sealed class DiscriminantDerivation : IDisposable
 {
     readonly VdfProfile _profile;
     readonly byte[] _challenge;

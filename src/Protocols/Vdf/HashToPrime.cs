@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Derives the challenge prime B from x, y and T: the first prime of a hash sequence.</summary>
-public static class HashToPrime
+static class HashToPrime
 {
     /// <summary>A bound that is never reached in practice: about 90 candidates are needed.</summary>
     const int CandidatesMax = 100_000;

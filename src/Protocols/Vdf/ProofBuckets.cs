@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <summary>Multi-exponentiation by the bucket method. Forms with the same small exponent share a bucket (inverted if
 /// it is negative), and the buckets are combined by suffix products. It costs one composition per form and at most two
 /// per bucket.</summary>
-public sealed class ProofBuckets
+sealed class ProofBuckets
 {
     readonly IClassGroupArithmetic _group;
     readonly FormTable _buckets;

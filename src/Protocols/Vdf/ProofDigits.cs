@@ -3,7 +3,7 @@ using System.Numerics;
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>floor(2^T / B) in digits of k bits, by long division.</summary>
-public static class ProofDigits
+static class ProofDigits
 {
     /// <summary>Digits wider than this would need more buckets than there are blocks.</summary>
     public const int WidthMax = 16;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <summary>Reads files of proofs: a JSON object, an array of them or JSON Lines of
 /// <c>{"format":"quil-vdf-proof/1","profile","challenge","difficulty","proof"}</c>, bytes as plain hex. Format and
 /// profile may be missing. An object with <c>vectors</c> or <c>proofs</c> stands for that array.</summary>
-public static class ProofFile
+static class ProofFile
 {
     public const string Format = "quil-vdf-proof/1";
 

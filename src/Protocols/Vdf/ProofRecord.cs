@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <param name="Discriminant">|D|, big endian, as the file says; empty if it does not.</param>
 /// <param name="IsLinked">Whether challenge and difficulty follow from the record's core, peer, input and increment;
 /// null if it has none.</param>
-public sealed record ProofRecord(
+sealed record ProofRecord(
     int Index, string Label, VdfProfile Profile, ReadOnlyMemory<byte> Challenge, uint Difficulty,
     ReadOnlyMemory<byte> Proof, bool? Expected, ReadOnlyMemory<byte> Discriminant = default, bool? IsLinked = null)
 {

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Vdf;
 
 /// <summary>A contiguous range of a proof's blocks with buckets of its own, for one thread. The products of all shares
 /// make the proof.</summary>
-public sealed class ProofShare
+sealed class ProofShare
 {
     readonly VdfProfile _profile;
     readonly Discriminant _discriminant;

@@ -7,5 +7,5 @@ namespace QuilActors.Protocols.Vdf;
 /// <param name="BlockTo">The block after the last one.</param>
 /// <param name="Form">The encoded form at the position.</param>
 /// <param name="Strides">The encoded forms of the blocks, one after the other.</param>
-public sealed record ProverCheckpoint(
+sealed record ProverCheckpoint(
     uint Position, int BlockFrom, int BlockTo, ReadOnlyMemory<byte> Form, ReadOnlyMemory<byte> Strides);

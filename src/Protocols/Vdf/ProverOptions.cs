@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <param name="Workers">p: the number of shares, and so of threads, that compute the proof, 1 to 64.</param>
 /// <param name="FormsBytesMax">A run whose stride forms need more keeps in memory only those that its owner has not
 /// stored.</param>
-public sealed record ProverOptions(
+sealed record ProverOptions(
     int? Width = null, int Workers = 1, long FormsBytesMax = ProverOptions.FormsBytesDefault)
 {
     public const long FormsBytesDefault = 64L << 20;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <summary>Computes a Wesolowski proof in small steps, between which the caller can pause or cancel: discriminant,
 /// squarings with checkpoints, proof, self-verification. It never returns a wrong proof: the form is checked against D
 /// every 2^16 squarings, and the result is verified.</summary>
-public sealed class ProverRun : IDisposable
+sealed class ProverRun : IDisposable
 {
     /// <summary>Failed self-checks after which the run fails.</summary>
     public const int FailuresMax = 3;

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Vdf;
 
 /// <summary>The class group arithmetic of one prover or verifier thread, created by
 /// <see cref="VdfArithmetics"/>.</summary>
-public sealed class VdfArithmetic : IDisposable
+sealed class VdfArithmetic : IDisposable
 {
     internal VdfArithmetic(IClassGroupArithmetic group) => Group = group;
 

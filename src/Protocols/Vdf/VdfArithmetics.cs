@@ -4,7 +4,7 @@ using QuilActors.Crypto.ClassGroup;
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>A thread-safe factory of per-thread VDF arithmetic, all with the same backend: GMP or managed.</summary>
-public sealed class VdfArithmetics
+sealed class VdfArithmetics
 {
     readonly ArithmeticFactory _factory;
 

@@ -1,4 +1,4 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>The prover's self-checks failed repeatedly, which indicates a faulty processor or memory.</summary>
-public sealed class VdfFaultException(string message) : Exception(message);
+sealed class VdfFaultException(string message) : Exception(message);

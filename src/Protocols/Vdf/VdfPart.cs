@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Which half of a proof a verdict is about.</summary>
-public enum VdfPart
+enum VdfPart
 {
     None,
     Y,

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Vdf;
 /// bind D and leaves about half the margin.</param>
 /// <param name="DifficultyMax">The greatest T, in squarings.</param>
 /// <param name="IsSecure">False for sizes that only devnets and tests use.</param>
-public sealed record VdfProfile(
+sealed record VdfProfile(
     string Name, int DiscriminantBits, int ChallengePrimeBits, bool OwnTranscript, uint DifficultyMax, bool IsSecure)
 {
     const int OwnChallengeBytesMax = 1024;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <param name="Total">T.</param>
 /// <param name="PerSecond">Squarings a second since the squaring began; 0 before.</param>
 /// <param name="EtaSeconds">Left for squaring at that rate; 0 when unknown.</param>
-public readonly record struct VdfProgress(uint Position, uint Total, double PerSecond, double EtaSeconds)
+readonly record struct VdfProgress(uint Position, uint Total, double PerSecond, double EtaSeconds)
 {
     public static VdfProgress Of(uint position, uint total, TimeSpan squaringTime)
     {

@@ -3,7 +3,7 @@ using QuilActors.Crypto.ClassGroup;
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Why a proof is refused.</summary>
-public enum VdfReject
+enum VdfReject
 {
     None,
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>What a run is doing.</summary>
-public enum VdfStage
+enum VdfStage
 {
     Discriminant,
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>The result of verifying a VDF proof: valid, invalid or not checked.</summary>
-public readonly struct VdfVerdict
+readonly struct VdfVerdict
 {
     internal VdfVerdict(VdfReject reason, VdfPart part = VdfPart.None) => (Reason, Part) = (reason, part);
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Computes a Wesolowski VDF proof synchronously, on the caller's thread.</summary>
-public sealed class WesolowskiProver(VdfProfile profile, VdfArithmetic arithmetic)
+sealed class WesolowskiProver(VdfProfile profile, VdfArithmetic arithmetic)
 {
     const int Slice = 1024;
 

@@ -3,7 +3,7 @@ using QuilActors.Crypto.ClassGroup;
 namespace QuilActors.Protocols.Vdf;
 
 /// <summary>Verifies Wesolowski VDF proofs, cheapest check first. It never throws on untrusted bytes.</summary>
-public sealed class WesolowskiVerifier
+sealed class WesolowskiVerifier
 {
     readonly VdfProfile _profile;
     readonly VdfArithmetic _arithmetic;

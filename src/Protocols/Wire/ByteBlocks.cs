@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Wire;
 /// <summary>An arena of reusable blocks for byte strings that live a few seconds. As separate arrays they would be
 /// promoted and linger until a full garbage collection. A block is reused once all its strings are dropped, so data
 /// must be copied before it is handed out.</summary>
-public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
+sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
 {
     public const int BlockBytes = 128 << 10;
 
@@ -75,7 +75,7 @@ public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
 
 /// <summary>A byte string in a block of <see cref="ByteBlocks"/>, or in memory of its own.</summary>
 /// <param name="Memory">Must not be handed out if it belongs to a block.</param>
-public readonly record struct KeptBytes(ReadOnlyMemory<byte> Memory, ByteBlocks.Block? Block)
+readonly record struct KeptBytes(ReadOnlyMemory<byte> Memory, ByteBlocks.Block? Block)
 {
     public int Length => Memory.Length;
 

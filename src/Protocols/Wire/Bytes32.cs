@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Wire;
 
 /// <summary>Exactly 32 bytes: a hash, address, selector, filter or Ed25519 key. Ordered as a big-endian number.
 /// It holds no secret: equality is not constant time.</summary>
-public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
+readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
 {
     public const int Length = 32;
 

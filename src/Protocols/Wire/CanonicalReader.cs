@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Wire;
 /// <summary>Reads the canonical encoding. It never throws on untrusted input: a read past the end, a length over
 /// its bound or bad UTF-8 sets <see cref="Failed"/>, and every later read gives zero or empty. Check
 /// <see cref="Complete"/> once at the end: nothing failed and no byte is left.</summary>
-public ref struct CanonicalReader(ReadOnlySpan<byte> input)
+ref struct CanonicalReader(ReadOnlySpan<byte> input)
 {
     static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
@@ -117,4 +117,4 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> input)
 }
 
 /// <summary>Decodes one value.</summary>
-public delegate T CanonicalRead<out T>(ref CanonicalReader reader);
+delegate T CanonicalRead<out T>(ref CanonicalReader reader);

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Wire;
 
 /// <summary>Writes the canonical encoding of everything that is hashed or signed: fields in fixed order without tags,
 /// big-endian integers of fixed width, <c>bytes</c> and strings with a u32 length, lists with a u32 count.</summary>
-public readonly ref struct CanonicalWriter(IBufferWriter<byte> output)
+readonly ref struct CanonicalWriter(IBufferWriter<byte> output)
 {
     readonly IBufferWriter<byte> _output = output;
 

@@ -4,7 +4,7 @@ using System.Numerics;
 namespace QuilActors.Protocols.Wire;
 
 /// <summary>A checksum that detects disk corruption, but not forgery.</summary>
-public static class Checksum
+static class Checksum
 {
     /// <summary>CRC-32C without the final inversion, so data followed by its little-endian checksum gives
     /// zero.</summary>

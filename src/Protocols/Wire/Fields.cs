@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>Canonical encoding of values that may be secret. The buffer is wiped before it is reused.</summary>
-public static class Fields
+static class Fields
 {
     public static byte[] Join(Action<CanonicalWriter> write)
     {

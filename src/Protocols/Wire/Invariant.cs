@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Wire;
 
 /// <summary>Assertions that are also checked in Release builds. A failure is a bug and stops the actor, so untrusted
 /// input must never be able to trigger one.</summary>
-public static class Invariant
+static class Invariant
 {
     /// <exception cref="InvariantBrokenException">The condition is false.</exception>
     public static void Require([DoesNotReturnIf(false)] bool condition, string whatMustHold)
@@ -15,5 +15,5 @@ public static class Invariant
 }
 
 /// <summary>Thrown by <see cref="Invariant.Require"/>; the message says what must hold.</summary>
-public sealed class InvariantBrokenException(string whatMustHold)
+sealed class InvariantBrokenException(string whatMustHold)
     : Exception($"broken invariant: {whatMustHold}");

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>Times as documents of S3 have them: ISO 8601, in UTC unless they say otherwise.</summary>
-public static class IsoTime
+static class IsoTime
 {
     static readonly string[] Forms = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd"];
 

@@ -3,7 +3,7 @@ using QuilActors.Crypto.Hashing;
 namespace QuilActors.Protocols.Wire;
 
 /// <summary>SHA-256 of two concatenated parts.</summary>
-public static class JoinedHash
+static class JoinedHash
 {
     public static Bytes32 Of(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second = default)
     {

@@ -3,7 +3,7 @@ using QuilActors.Crypto.Sodium;
 namespace QuilActors.Protocols.Wire;
 
 /// <summary>SipHash, for tables with user-chosen keys: collisions cannot be crafted without the secret key.</summary>
-public static class KeyedHash
+static class KeyedHash
 {
     public const int KeyBytes = SipHash.KeyBytes;
 

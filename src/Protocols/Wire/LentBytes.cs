@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Wire;
 /// <remarks><see cref="Take"/> returns one reference. Call <see cref="Share"/> before each further reader starts, and
 /// <see cref="GiveBack"/> once per reference. If a reader may still be active, as after a timeout, do not give it back;
 /// the garbage collector then frees the buffer. A returned buffer is cleared of plaintext.</remarks>
-public sealed class LentBytes
+sealed class LentBytes
 {
     /// <summary>A block of 1 MiB, its tag, and the rest of its message.</summary>
     public const int Length = (1 << 20) + (8 << 10);

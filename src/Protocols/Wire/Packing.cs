@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Wire;
 /// adding bytes up to the first that is not 255. The last sequence ends after its literals. Matches refer to the
 /// dictionary followed by the output so far.</summary>
 /// <remarks>.NET's compressors accept no dictionary, and an event is too short to compress well without one.</remarks>
-public static class Packing
+static class Packing
 {
     const int MatchMin = 4;
     const int HalfMax = 15;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Wire;
 
 /// <summary>A domain-separated hash, H_t(x) = SHA-256(tag || x). The tag is an ASCII name, zero-padded to 16 bytes.
 /// Each purpose has its own tag.</summary>
-public sealed class TaggedHash
+sealed class TaggedHash
 {
     const int TagBytes = 16;
 

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Os;
 
 /// <summary>Orders strings by their UTF-8 bytes, as listings must. UTF-16 order differs from it only where one side has
 /// a surrogate pair.</summary>
-public sealed class Utf8Order : IComparer<string>
+sealed class Utf8Order : IComparer<string>
 {
     public static Utf8Order Instance { get; } = new();
 

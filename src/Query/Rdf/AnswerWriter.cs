@@ -12,7 +12,7 @@ namespace QuilActors.Storage.Rdf;
 
 /// <summary>Serializes query results with dotNetRdf. Its writers buffer a whole result, so they are given pages and
 /// their output is spliced. Text that they would alter is wrapped first (see <see cref="Nodes"/>).</summary>
-public static partial class AnswerWriter
+static partial class AnswerWriter
 {
     const int PageBytesMax = 64 << 10;
 

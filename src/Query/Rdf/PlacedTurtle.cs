@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Rdf;
 
 /// <summary>Parses Turtle with the line and column of each IRI. The parser reports no positions, so each IRI is
 /// replaced by its token number and mapped back.</summary>
-public static class PlacedTurtle
+static class PlacedTurtle
 {
     const string Mark = "urn:token:";
 

@@ -8,10 +8,10 @@ namespace QuilActors.Storage.Rdf;
 
 /// <summary>Charges bytes to a budget (0 only checks the deadline). Throws a <see cref="GraphException"/> when memory
 /// or time runs out.</summary>
-public delegate void Spend(long bytes);
+delegate void Spend(long bytes);
 
 /// <summary>Streams statements from any supported RDF format, mostly with dotNetRdf's parsers.</summary>
-public static class RdfDocuments
+static class RdfDocuments
 {
     /// <summary>An unlimited budget.</summary>
     internal static readonly Spend Freely = static _ => { };

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Sparql;
 
 /// <summary>An update's write set, overlaid on the stored graphs. Nothing is stored until the whole update has
 /// succeeded. Over <see cref="UserGraphs"/>, every change needs permission, even if it has no effect.</summary>
-public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource, IIndexedSource
+sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource, IIndexedSource
 {
     readonly QuadSet _inserted = new();
     readonly HashSet<Quad> _deleted = [];

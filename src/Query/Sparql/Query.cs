@@ -6,7 +6,7 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql;
 
-public enum QueryForm
+enum QueryForm
 {
     Select,
     Ask,
@@ -16,7 +16,7 @@ public enum QueryForm
 
 /// <summary>A parsed SPARQL 1.1 query. Results are computed lazily, so enumerating them may throw a
 /// <see cref="GraphException"/>.</summary>
-public sealed class Query
+sealed class Query
 {
     const int RowBytesMax = 4 << 20;
 

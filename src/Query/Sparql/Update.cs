@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Sparql;
 
 /// <summary>A parsed SPARQL 1.1 update: a sequence of operations, each of which sees the effects of earlier
 /// ones.</summary>
-public sealed class Update
+sealed class Update
 {
     readonly SparqlRequest _request;
     readonly List<string> _names;

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Sparql;
 /// <summary>One user's access-controlled view of the graphs. The default graph is the user's own graph plus the files
 /// that the user may list. Unreadable graphs affect no result or count.</summary>
 /// <param name="checkTime">Called in loops that may skip many statements.</param>
-public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action checkTime) : IQuadSource, IIndexedSource
+sealed class UserGraphs(IQuadSource all, GraphRights rights, Action checkTime) : IQuadSource, IIndexedSource
 {
     readonly ListedFiles _files = new(all, rights.Buckets, checkTime);
 

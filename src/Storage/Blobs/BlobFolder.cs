@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Blobs;
 
 /// <summary>A blob store in a folder. Small blobs are appended to packs (<c>packs/&lt;number&gt;.pack</c>), and full
 /// blocks to segments; the others get a file each. A blob that already has its own file stays there.</summary>
-public sealed class BlobFolder : IBlobStore, IDisposable
+sealed class BlobFolder : IBlobStore, IDisposable
 {
     /// <summary>Disk space reserved for the journal, capped at a quarter of the disk; a blob that needs it fails with
     /// DiskFull.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Blobs;
 
 /// <summary>Recognises the operating system's out-of-space errors.</summary>
-public static class DiskFull
+static class DiskFull
 {
     const int Enospc = 28;
     const int Edquot = 122;

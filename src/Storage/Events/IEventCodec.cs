@@ -2,7 +2,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>Encodes and decodes the payloads of one manifest. Register it with <c>system.Events().Register(codec)</c>;
 /// types are never loaded by name.</summary>
-public interface IEventCodec
+interface IEventCodec
 {
     /// <summary>The codec family's number, column <c>identifier</c>.</summary>
     int Identifier { get; }

@@ -3,7 +3,7 @@ namespace QuilActors.Storage.Events;
 /// <summary>The event store. Actors reach it through the persistence plugin or <c>IIo</c>, never directly from a
 /// handler. Calls may overlap; writes of one persistence id are applied in call order. An I/O fault throws, which fails
 /// the write or recovery.</summary>
-public interface IJournal
+interface IJournal
 {
     /// <summary>Commits each <see cref="StoredWrite"/> atomically and completes when all are decided. Must not block,
     /// because it is called on an actor's thread.</summary>

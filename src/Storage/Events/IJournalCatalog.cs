@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Events;
 
 /// <summary>An optional interface of an <see cref="IJournal"/> for inspection. I/O faults throw.</summary>
-public interface IJournalCatalog
+interface IJournalCatalog
 {
     /// <summary>The number of events waiting to be written, read without synchronisation.</summary>
     int WaitingEvents { get; }
@@ -17,7 +17,7 @@ public interface IJournalCatalog
 }
 
 /// <summary>An optional interface of an <see cref="ISnapshots"/> for inspection. I/O faults throw.</summary>
-public interface ISnapshotCatalog
+interface ISnapshotCatalog
 {
     /// <summary>The snapshots of one id, oldest first.</summary>
     ValueTask<IReadOnlyList<SnapshotSummary>> List(string id);
@@ -30,7 +30,7 @@ public interface ISnapshotCatalog
 /// <param name="Highest">The highest number ever stored, also after deletion.</param>
 /// <param name="Bytes">Payload bytes.</param>
 /// <param name="Created">When the last event was stored: UTC, 100 ns ticks since 0001-01-01.</param>
-public sealed record StreamSummary(string Id, long Events, long First, long Highest, long Bytes, long Created);
+sealed record StreamSummary(string Id, long Events, long First, long Highest, long Bytes, long Created);
 
 /// <summary>One snapshot without its state.</summary>
 /// <param name="Id">The persistence id.</param>
@@ -38,4 +38,4 @@ public sealed record StreamSummary(string Id, long Events, long First, long High
 /// <param name="Created">UTC, 100 ns ticks since 0001-01-01.</param>
 /// <param name="Manifest">Names the payload's type within its codec.</param>
 /// <param name="Bytes">Payload bytes.</param>
-public sealed record SnapshotSummary(string Id, long SequenceNumber, long Created, string Manifest, long Bytes);
+sealed record SnapshotSummary(string Id, long SequenceNumber, long Created, string Manifest, long Bytes);

@@ -4,7 +4,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>The snapshot store. Actors reach it through the persistence plugin or <c>IIo</c>. I/O faults
 /// throw.</summary>
-public interface ISnapshots
+interface ISnapshots
 {
     /// <summary>Stores a snapshot; one of the same id and sequence number is replaced.</summary>
     ValueTask Save(SnapshotRow row);
@@ -17,7 +17,7 @@ public interface ISnapshots
 }
 
 /// <summary>Evaluates snapshot selection criteria.</summary>
-public static class SnapshotSelection
+static class SnapshotSelection
 {
     /// <summary>Whether a snapshot with this sequence number and time (UTC ticks) matches.</summary>
     public static bool Fits(this SnapshotSelectionCriteria criteria, long sequenceNr, long createdTicks)

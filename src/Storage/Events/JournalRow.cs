@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Events;
 /// <param name="Manifest">Names the payload's type within the codec.</param>
 /// <param name="WriterUuid">Who wrote it; see <see cref="Writers"/>.</param>
 /// <param name="Tags">Tags for readers across ids; null or empty for none.</param>
-public sealed record JournalRow(
+sealed record JournalRow(
     long SequenceNumber,
     long Created,
     byte[] Message,
@@ -22,7 +22,7 @@ public sealed record JournalRow(
 /// <param name="AtomicRows">At least one row, sequence numbers ascending.</param>
 /// <param name="Shard">The shard whose lease guards this write, null for an unsharded actor.</param>
 /// <param name="Epoch">The lease epoch under which <paramref name="Shard"/> is held; unused without shard.</param>
-public sealed record StoredWrite(string Id, JournalRow[] AtomicRows, int? Shard, long Epoch);
+sealed record StoredWrite(string Id, JournalRow[] AtomicRows, int? Shard, long Epoch);
 
 /// <summary>One stored snapshot: the columns of table <c>snapshot</c>.</summary>
 /// <param name="Id">The persistence id.</param>
@@ -31,7 +31,7 @@ public sealed record StoredWrite(string Id, JournalRow[] AtomicRows, int? Shard,
 /// <param name="Snapshot">The payload as its codec wrote it.</param>
 /// <param name="Identifier">The codec's number (column <c>serializer_id</c>).</param>
 /// <param name="Manifest">Names the payload's type within the codec.</param>
-public sealed record SnapshotRow(
+sealed record SnapshotRow(
     string Id,
     long SequenceNumber,
     long Created,

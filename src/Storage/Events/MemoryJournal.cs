@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Events;
 
 /// <summary>An in-memory journal. Tests also use it as the reference model for the disk stores.</summary>
-public sealed class MemoryJournal : IJournal, IJournalCatalog
+sealed class MemoryJournal : IJournal, IJournalCatalog
 {
     /// <summary>Payloads above it are rejected.</summary>
     public const int EventBytesMax = 8 * 1024 * 1024;

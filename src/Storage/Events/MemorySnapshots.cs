@@ -3,7 +3,7 @@ using Akka.Persistence;
 namespace QuilActors.Storage.Events;
 
 /// <summary>An in-memory snapshot store.</summary>
-public sealed class MemorySnapshots : ISnapshots, ISnapshotCatalog
+sealed class MemorySnapshots : ISnapshots, ISnapshotCatalog
 {
     readonly Lock _gate = new();
     readonly Dictionary<string, SortedList<long, SnapshotRow>> _snapshots = new(StringComparer.Ordinal);

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>Stores key slots as snapshots, for a node whose machines share only a database. Overwritten keys remain in
 /// the database's log and backups for as long as its operator keeps those.</summary>
-public sealed class SnapshotKeySlots(ISnapshots snapshots) : IKeySlots
+sealed class SnapshotKeySlots(ISnapshots snapshots) : IKeySlots
 {
     /// <summary>The prefix that turns a slot name into a snapshot id.</summary>
     public const string Prefix = "keyslot/";

@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Events;
 
 /// <summary>The outcome of one <see cref="StoredWrite"/>.</summary>
-public enum WriteOutcome
+enum WriteOutcome
 {
     /// <summary>Committed with the requested durability.</summary>
     Stored,
@@ -21,7 +21,7 @@ public enum WriteOutcome
 /// <param name="Outcome">What became of it.</param>
 /// <param name="Error">Why, for every outcome but <see cref="WriteOutcome.Stored"/>: names store, operation,
 /// persistence id.</param>
-public readonly record struct WriteResult(WriteOutcome Outcome, string? Error = null)
+readonly record struct WriteResult(WriteOutcome Outcome, string? Error = null)
 {
     /// <summary>A successful result.</summary>
     public static WriteResult Stored => new(WriteOutcome.Stored);

@@ -11,7 +11,7 @@ namespace QuilActors.Storage.Graphs;
 /// <summary>The settings of a <see cref="GraphDatabase"/>.</summary>
 /// <param name="Limits">The limits of each request.</param>
 /// <param name="AtOnce">The number of concurrent requests; each may use its whole memory budget.</param>
-public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
+sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
 {
     /// <summary>The salt for hashing terms, which must be secret from users. Nodes with the same salt return unordered
     /// results in the same order.</summary>
@@ -22,15 +22,15 @@ public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
 }
 
 /// <summary>How many statements an update wrote, including writes that changed nothing.</summary>
-public sealed record Stored(long Inserted, long Deleted);
+sealed record Stored(long Inserted, long Deleted);
 
 /// <summary>Looks up the current permissions of a request's user.</summary>
 /// <param name="reads">False: the request reads nothing.</param>
-public delegate Task<GraphRights> FindRights(bool reads);
+delegate Task<GraphRights> FindRights(bool reads);
 
 /// <summary>A node's RDF store: reads use the index and writes go through the shards. It holds no file, thread or timer
 /// before the first request. Errors are <see cref="GraphException"/>s.</summary>
-public sealed class GraphDatabase : IAsyncDisposable
+sealed class GraphDatabase : IAsyncDisposable
 {
     public const int WaitingMax = 256;
 

@@ -11,7 +11,7 @@ namespace QuilActors.Storage.Graphs;
 /// another node, missing or damaged is repaired individually when opened. Not thread-safe; dispose it after any
 /// failure. Its snapshots may be read concurrently and may outlive it.</summary>
 /// <param name="folder">Created if missing.</param>
-public sealed class GraphIndex(string folder) : IDisposable
+sealed class GraphIndex(string folder) : IDisposable
 {
     const int ManyRows = 5_000;
 

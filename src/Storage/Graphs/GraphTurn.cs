@@ -9,7 +9,7 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>The execution context of one admitted request. Its time budget counts computation, not waiting for other
 /// nodes or the index. A user's request sees only <see cref="UserGraphs"/>.</summary>
-public sealed class GraphTurn : IDisposable
+sealed class GraphTurn : IDisposable
 {
     readonly GraphDatabase _database;
     readonly IDisposable _place;

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>A read snapshot of the index. A lookup visits only the files whose Bloom filters may match. Not
 /// thread-safe; its terms can be loaded until it is disposed.</summary>
-public sealed class IndexSnapshot : IQuadSource, IIndexedSource, ITermSource, IDisposable
+sealed class IndexSnapshot : IQuadSource, IIndexedSource, ITermSource, IDisposable
 {
     /// <summary>The size of the direct-mapped cache of recently read terms.</summary>
     const int KnownMax = 1 << 12;

@@ -6,11 +6,11 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>Reads the service table; null if the services never started. May throw
 /// <see cref="GraphException"/>.</summary>
-public delegate Task<TableView?> ReadServices();
+delegate Task<TableView?> ReadServices();
 
 /// <summary>Adds the service table to the default graph for one query. The table is loaded when a pattern could first
 /// match it, blocking the query's thread.</summary>
-public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget)
+sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget)
     : IQuadSource, IIndexedSource
 {
     /// <summary>The service table has no index by object; one is built after this many scans.</summary>

@@ -4,7 +4,7 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>A per-user concurrency limit. Excess requests wait in a per-user queue, so that one user cannot fill the
 /// shared slots or the shared queue.</summary>
-public sealed class UserShares(int placesEach)
+sealed class UserShares(int placesEach)
 {
     readonly Dictionary<string, (FifoSemaphore Gate, int Requests)> _users = [];
 

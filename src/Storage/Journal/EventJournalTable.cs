@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Journal;
 
 /// <summary>Reads table <c>event_journal</c>, in which Akka.Persistence.Sqlite kept events before Akka.Persistence.Sql.
 /// </summary>
-public static class EventJournalTable
+static class EventJournalTable
 {
     const string Select = "SELECT * FROM event_journal WHERE is_deleted = 0 ORDER BY persistence_id, sequence_nr";
 

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Journal;
 
 /// <summary>A database with Akka.Persistence.Sql's tables. Persistent actors use its plugins; other code uses
 /// <see cref="EventTable"/> and <see cref="SnapshotTable"/>.</summary>
-public abstract class JournalDatabase
+abstract class JournalDatabase
 {
     int _waitingEvents;
     long _waitingBytes;

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Journal;
 /// <param name="cause">What is wrong.</param>
 /// <param name="mend">The remedy for the operator, if one is known.</param>
 /// <param name="inner">The database's error.</param>
-public class JournalFaultException(string journal, string cause, string? mend = null, Exception? inner = null)
+class JournalFaultException(string journal, string cause, string? mend = null, Exception? inner = null)
     : Exception(mend is null ? $"{journal}: {cause}" : $"{journal}: {cause}; {mend}", inner), IStoreFault
 {
     /// <summary>The journal's file or server, and what is wrong.</summary>
@@ -23,16 +23,16 @@ public class JournalFaultException(string journal, string cause, string? mend = 
 }
 
 /// <summary>The disk is full; nothing of the failed commit is stored.</summary>
-public sealed class JournalFullException(string file, Exception? inner = null)
+sealed class JournalFullException(string file, Exception? inner = null)
     : JournalFaultException(file, "the disk is full", "free some space on it, then restart the node", inner);
 
 /// <summary>Another process has the journal open.</summary>
-public sealed class JournalInUseException(string file, Exception? inner = null)
+sealed class JournalInUseException(string file, Exception? inner = null)
     : JournalFaultException(file, "the data directory is in use by another process",
         "stop that process or give this node its own directory", inner);
 
 /// <summary>The file is damaged or is not a journal.</summary>
-public sealed class JournalCorruptException(string file, string detail, Exception? inner = null)
+sealed class JournalCorruptException(string file, string detail, Exception? inner = null)
     : JournalFaultException(file, $"the journal is damaged ({detail})", Remedy, inner)
 {
     internal const string Remedy = "stop the node, keep its node.key and move the whole data folder away; then restore "

@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Journal;
 
 /// <summary>The limits of a journal on disk.</summary>
-public static class JournalLimits
+static class JournalLimits
 {
     /// <summary>Bytes of one event; a larger one is rejected.</summary>
     public const int EventBytesMax = 8 << 20;

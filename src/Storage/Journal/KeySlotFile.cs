@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Journal;
 
 /// <summary>Stores key slots in a separate SQLite file with secure delete and no write-ahead log, so an overwritten
 /// slot remains in no file. Concurrent calls share a group commit.</summary>
-public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
+sealed class KeySlotFile : IKeySlots, IAsyncDisposable
 {
     /// <summary>In a node's data folder.</summary>
     public const string Name = "keyslots.db";

@@ -5,7 +5,7 @@ namespace QuilActors.Storage.Journal;
 
 /// <summary>A node's journal and snapshots in one SQLite file, locked by one process. File errors are
 /// <see cref="JournalFaultException"/>s.</summary>
-public sealed class SqliteStore : IAsyncDisposable
+sealed class SqliteStore : IAsyncDisposable
 {
     readonly SqliteFile _file;
     readonly JournalLock _lock;

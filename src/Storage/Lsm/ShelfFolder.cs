@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Shelves;
 
 /// <summary>The LSM store on disk: one directory per flushed shard, with numbered files and a manifest. All of it is
 /// derived from the journal and may be deleted at any time.</summary>
-public sealed class ShelfFolder(string root) : IShelfStore
+sealed class ShelfFolder(string root) : IShelfStore
 {
     StorageKey? Key { get; init; }
 

@@ -4,7 +4,7 @@ namespace QuilActors.Storage.Placement;
 
 /// <summary>Tracks one holder's leases and their expiry on its monotonic clock. Thread-safe; loss callbacks run outside
 /// the lock.</summary>
-public sealed class HeldLeases
+sealed class HeldLeases
 {
     readonly Lock _gate = new();
     readonly SortedDictionary<int, Held> _held = [];

@@ -2,7 +2,7 @@ namespace QuilActors.Storage.Placement;
 
 /// <summary>The timing of leases shared by several machines. A killed holder is replaced at once, because its database
 /// session ends. These times cover a frozen or disconnected holder and must tolerate a busy database.</summary>
-public static class LeaseTimes
+static class LeaseTimes
 {
     /// <summary>The lease duration from the last renewal, by the database's clock.</summary>
     public static readonly TimeSpan Length = TimeSpan.FromSeconds(9);

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Placement;
 /// an earlier start or a replaced actor have a stale epoch.</summary>
 /// <param name="store">The journal that stores the leases.</param>
 /// <param name="owner">At most 128 characters.</param>
-public sealed class SingleProcessPlacement(SqliteStore store, string owner) : IShardPlacement
+sealed class SingleProcessPlacement(SqliteStore store, string owner) : IShardPlacement
 {
     readonly HeldLeases _held = new();
 

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>Selects the Akka.Persistence plugins: Akka.Persistence.Sql for a database, otherwise adapters over
 /// <see cref="IJournal"/> and <see cref="ISnapshots"/>.</summary>
-public static class EventPlugins
+static class EventPlugins
 {
     static readonly Config Common = ConfigurationFactory.ParseString("""
         akka.persistence {

@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Events;
 /// names.</summary>
 /// <param name="system">The system whose codecs are used.</param>
 /// <param name="identifier">The codecs' number, stored with each event.</param>
-public abstract class EventSerializer(ExtendedActorSystem system, int identifier)
+abstract class EventSerializer(ExtendedActorSystem system, int identifier)
     : SerializerWithStringManifest(system)
 {
     [ThreadStatic]
@@ -44,8 +44,8 @@ public abstract class EventSerializer(ExtendedActorSystem system, int identifier
 }
 
 /// <summary>Serializes events and snapshots in the canonical encoding.</summary>
-public sealed class CanonicalEventSerializer(ExtendedActorSystem system) : EventSerializer(system, 1001);
+sealed class CanonicalEventSerializer(ExtendedActorSystem system) : EventSerializer(system, 1001);
 
 /// <summary>Serializes strings and integers.</summary>
-public sealed class BasicEventSerializer(ExtendedActorSystem system)
+sealed class BasicEventSerializer(ExtendedActorSystem system)
     : EventSerializer(system, BasicCodecs.BasicIdentifier);

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>The base class of a node's persistent actors. Adds write fencing, replay checks and snapshots of an earlier
 /// state.</summary>
-public abstract class EventSourcedActor : ReceivePersistentActor
+abstract class EventSourcedActor : ReceivePersistentActor
 {
     /// <summary>The sequence number of a snapshot taken now. An actor that snapshots an earlier state overrides this
     /// with the last event in that state.</summary>
@@ -89,7 +89,7 @@ sealed record ReplayPause(TaskCompletionSource Reached) : IDeadLetterSuppression
 
 /// <summary>A persistent actor that can be snapshotted from outside at any time. It recovers from the same object in a
 /// <see cref="SnapshotOffer"/>.</summary>
-public interface ISnapshotting
+interface ISnapshotting
 {
     /// <summary>The state after event <see cref="EventSourcedActor.SnapshotSequenceNr"/>, for a registered codec to
     /// encode. Runs inside the actor, so it must be fast, have no side effects and return an immutable value.</summary>

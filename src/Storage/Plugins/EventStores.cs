@@ -10,7 +10,7 @@ namespace QuilActors.Storage.Events;
 /// <param name="journal">Null: no persistent actor can start.</param>
 /// <param name="snapshots">Null: none are kept.</param>
 /// <param name="codecs">Another system's codecs to share.</param>
-public sealed class EventStoresSetup(IJournal? journal, ISnapshots? snapshots, EventStores? codecs = null) : Setup
+sealed class EventStoresSetup(IJournal? journal, ISnapshots? snapshots, EventStores? codecs = null) : Setup
 {
     /// <summary>Stores events and snapshots in a database through Akka.Persistence.Sql.</summary>
     public EventStoresSetup(JournalDatabase database)
@@ -31,7 +31,7 @@ public sealed class EventStoresSetup(IJournal? journal, ISnapshots? snapshots, E
 }
 
 /// <summary>The stores and codecs of one actor system. Thread-safe.</summary>
-public sealed class EventStores : IExtension
+sealed class EventStores : IExtension
 {
     readonly Lock _gate = new();
     readonly List<IEventCodec> _codecs = [.. BasicCodecs.All()];
@@ -138,7 +138,7 @@ readonly record struct WriteGuard(int? Shard, long Epoch, bool IsStrict, bool Be
 }
 
 /// <summary>Gives access to an actor system's <see cref="EventStores"/>.</summary>
-public static class EventStoresOfSystem
+static class EventStoresOfSystem
 {
     /// <summary>The stores and codecs of this system.</summary>
     public static EventStores Events(this ActorSystem system) => Id.Instance.Apply(system);

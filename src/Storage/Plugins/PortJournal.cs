@@ -166,4 +166,4 @@ sealed class PortJournal : ReceiveActor
 }
 
 /// <summary>A journal write or replay failed.</summary>
-public sealed class JournalFailedException(string message) : Exception(message);
+sealed class JournalFailedException(string message) : Exception(message);

@@ -2,7 +2,7 @@ namespace QuilActors.Storage.Events;
 
 /// <summary>Rules for the writer ids of events. Akka.Persistence.Sql stores one id per actor system, not one per actor
 /// incarnation.</summary>
-public static class Writers
+static class Writers
 {
     /// <summary>Whether an earlier writer may legitimately reappear in a stream. A shard can return to a machine that
     /// ran it before; its lease and sequence numbers keep the writers apart. Other actors move with their node, which

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Storage.Ports;
 
 /// <summary>The kinds of blob store error.</summary>
-public enum BlobFault
+enum BlobFault
 {
     /// <summary>The disk is full. No part of the blob is visible.</summary>
     DiskFull,
@@ -17,7 +17,7 @@ public enum BlobFault
 }
 
 /// <summary>A blob could not be written or read.</summary>
-public sealed class BlobStoreException(BlobFault fault, string message, Exception? inner = null)
+sealed class BlobStoreException(BlobFault fault, string message, Exception? inner = null)
     : Exception(message, inner)
 {
     public BlobFault Fault { get; } = fault;
@@ -27,7 +27,7 @@ public sealed class BlobStoreException(BlobFault fault, string message, Exceptio
 /// <param name="Hash">Its SHA-256.</param>
 /// <param name="Length">Its size in bytes.</param>
 /// <param name="Age">The time since it was last put.</param>
-public readonly record struct StoredBlob(Bytes32 Hash, long Length, TimeSpan Age);
+readonly record struct StoredBlob(Bytes32 Hash, long Length, TimeSpan Age);
 
 /// <summary>A blob of at most <see cref="BytesMax"/> bytes with its verified hash.</summary>
 readonly record struct SmallBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
@@ -42,11 +42,11 @@ readonly record struct SmallBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
 /// <param name="Total">Bytes.</param>
 /// <param name="Blobs">The blob count, which may be slightly stale.</param>
 /// <param name="BlobBytes">Their bytes.</param>
-public readonly record struct DiskSpace(long Free, long Total, long Blobs, long BlobBytes);
+readonly record struct DiskSpace(long Free, long Total, long Blobs, long BlobBytes);
 
 /// <summary>A content-addressed store of immutable blobs, keyed by SHA-256. Writes are atomic, even across a crash, and
 /// durable when <see cref="PutAsync"/> returns. Thread-safe.</summary>
-public interface IBlobStore
+interface IBlobStore
 {
     /// <summary>Whether a blob that is not found may be in a file that could not be indexed.</summary>
     internal bool HasUnreadFiles => false;

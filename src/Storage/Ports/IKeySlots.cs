@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Ports;
 
 /// <summary>Stores one small secret per name, separately from the journal. I/O faults throw.</summary>
-public interface IKeySlots
+interface IKeySlots
 {
     /// <summary>Null when none was written.</summary>
     Task<byte[]?> Read(string id);

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Ports;
 
 /// <summary>The interface from queries and updates to a node's shards. Errors are
 /// <see cref="GraphException"/>s.</summary>
-public interface IShardAtoms
+interface IShardAtoms
 {
     /// <summary>A read barrier: completes when this node has every write acknowledged anywhere before the
     /// call.</summary>

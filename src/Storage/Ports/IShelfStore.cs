@@ -4,7 +4,7 @@ namespace QuilActors.Storage.Ports;
 
 /// <summary>The LSM store: files for the atoms that a shard does not keep in memory. The journal can rebuild
 /// them.</summary>
-public interface IShelfStore
+interface IShelfStore
 {
     /// <summary>Opens a shard's files for one incarnation of its actor.</summary>
     /// <param name="shard">Its number.</param>
@@ -20,7 +20,7 @@ public interface IShelfStore
 
 /// <summary>One shard's LSM files: sorted runs and their manifest. A run that no manifest lists is deleted once it is
 /// unused. Thread-safe.</summary>
-public interface IShelfFiles : IDisposable
+interface IShelfFiles : IDisposable
 {
     /// <summary>Damage was found, or <see cref="Discard"/> was called.</summary>
     bool IsDiscarded { get; }

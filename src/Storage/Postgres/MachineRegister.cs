@@ -5,7 +5,7 @@ namespace QuilActors.Storage.Postgres;
 
 /// <summary>Cluster discovery through the node's database. Each machine writes a heartbeat once a second, and the
 /// server's clock decides which are alive.</summary>
-public sealed class MachineRegister(PostgresStore store)
+sealed class MachineRegister(PostgresStore store)
 {
     /// <summary>A machine without a heartbeat for this long counts as gone.</summary>
     const int GoneAfterMilliseconds = 5_000;

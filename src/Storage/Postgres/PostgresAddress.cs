@@ -3,7 +3,7 @@ using Npgsql;
 namespace QuilActors.Storage.Postgres;
 
 /// <summary>The TLS mode of a PostgreSQL connection.</summary>
-public enum PostgresTls
+enum PostgresTls
 {
     /// <summary>No TLS.</summary>
     Disable,
@@ -26,7 +26,7 @@ public enum PostgresTls
 /// <param name="password">Null if the server requires none.</param>
 /// <param name="tls">The TLS mode.</param>
 /// <param name="schema">Holds the tables of one journal; created if missing.</param>
-public sealed class PostgresAddress(
+sealed class PostgresAddress(
     string host, int port, string database, string user, string? password, PostgresTls tls, string schema)
 {
     internal string ConnectionString => new NpgsqlConnectionStringBuilder

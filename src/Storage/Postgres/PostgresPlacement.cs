@@ -10,7 +10,7 @@ namespace QuilActors.Storage.Postgres;
 /// <summary>Leases shared by several machines, stored in the journal's database and timed by its clock. A shard is free
 /// when its lease expired or was released, or its holder's session ended. A takeover retries until the old holder has
 /// no open transaction.</summary>
-public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
+sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
 {
     const int MachineCharsMax = 32;
 

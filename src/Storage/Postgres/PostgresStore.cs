@@ -5,7 +5,7 @@ namespace QuilActors.Storage.Postgres;
 
 /// <summary>A journal and snapshots in a PostgreSQL database shared by several machines. Each write transaction is
 /// fenced by the node's lease.</summary>
-public sealed class PostgresStore : IAsyncDisposable
+sealed class PostgresStore : IAsyncDisposable
 {
     PostgresStore(PostgresSessions sessions) => Sessions = sessions;
 

@@ -7,11 +7,11 @@ namespace QuilActors.Storage.Spread;
 /// <param name="Copied">Missing copies that were created.</param>
 /// <param name="Removed">Surplus copies that were deleted.</param>
 /// <param name="Left">Blobs deferred because they are too new or a machine did not answer.</param>
-public readonly record struct SpreadResult(long Copied, long Removed, long Left);
+readonly record struct SpreadResult(long Copied, long Removed, long Left);
 
 /// <summary>Rebalances blobs across a node's machines after one joins, leaves or returns. This is background work, so
 /// it moves one blob at a time.</summary>
-public static class BlobSpreader
+static class BlobSpreader
 {
     /// <summary>Runs one pass over all blobs on all machines.</summary>
     /// <param name="disks">Machines that can be reached now, this one first.</param>

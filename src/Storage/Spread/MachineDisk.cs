@@ -9,7 +9,7 @@ namespace QuilActors.Storage.Spread;
 /// <summary>The blob store of one of a node's machines.</summary>
 /// <param name="name">Unique among the node's machines, and the same after a restart.</param>
 /// <param name="store">The store, local or remote.</param>
-public sealed class MachineDisk(string name, IBlobStore store)
+sealed class MachineDisk(string name, IBlobStore store)
 {
     readonly ulong _seed = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 

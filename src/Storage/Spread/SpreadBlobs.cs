@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Spread;
 /// try this machine, then the blob's owners, then the rest.</summary>
 /// <param name="disks">Machines that can be reached now, this one first.</param>
 /// <param name="copies">The replication factor, capped by the number of machines.</param>
-public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copies) : IBlobStore
+sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copies) : IBlobStore
 {
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
         => PutAsync(hash, store => store.PutAsync(hash, data));

@@ -6,7 +6,7 @@ namespace QuilActors.TestKit.Sim;
 
 /// <summary>A blob store on a <see cref="SimDisk"/>. A blob becomes visible after it is written and synced. A
 /// staged one survives a power loss only together with a later transaction of the journal.</summary>
-public sealed class SimBlobStore : IBlobStore
+sealed class SimBlobStore : IBlobStore
 {
     const long DiskBytes = 1L << 40;
 

@@ -25,7 +25,7 @@ public sealed class SimDatabase
     }
 
     /// <summary>The stored events, for assertions.</summary>
-    public SimJournal Journal => _server.Journal;
+    internal SimJournal Journal => _server.Journal;
 
     /// <summary>The number of fenced writes, mostly from superseded lease holders.</summary>
     public int WritesFenced { get; private set; }

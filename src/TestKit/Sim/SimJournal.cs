@@ -4,7 +4,7 @@ namespace QuilActors.TestKit.Sim;
 
 /// <summary>A simulated journal with ordered transactions and group commit. A write is acknowledged after a
 /// sync.</summary>
-public sealed class SimJournal : IJournal
+sealed class SimJournal : IJournal
 {
     const int EventBytesMax = 8 * 1024 * 1024;
 

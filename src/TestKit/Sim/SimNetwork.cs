@@ -83,7 +83,7 @@ public sealed class SimNetwork
     }
 
     /// <summary>The address under which a node listens.</summary>
-    public static Multiaddr AddressOf(SimNode node) => AddressOf(node.Index);
+    internal static Multiaddr AddressOf(SimNode node) => AddressOf(node.Index);
 
     /// <summary>Sends a datagram: it may be lost, late, doubled or come out of order.</summary>
     public void Send(SimNode from, SimNode to, ReadOnlyMemory<byte> bytes)

@@ -84,13 +84,13 @@ public sealed class SimNode
     public SimDisk Disk { get; }
 
     /// <summary>Its events.</summary>
-    public SimJournal Journal { get; }
+    internal SimJournal Journal { get; }
 
     /// <summary>Its snapshots.</summary>
-    public SimSnapshots Snapshots { get; }
+    internal SimSnapshots Snapshots { get; }
 
     /// <summary>Its blobs.</summary>
-    public SimBlobStore Blobs { get; }
+    internal SimBlobStore Blobs { get; }
 
     /// <summary>Whether it was removed permanently.</summary>
     public bool IsRemoved { get; private set; }

@@ -30,7 +30,7 @@ public sealed class SimNodeContext
     public Func<int, byte[]> RandomBytes => count => World.Stream($"node:{Node.Index}/entropy").Bytes(count);
 
     /// <summary>This process's transport, created on first use.</summary>
-    public ITransport Transport(Protocols.Peers.PeerId self) => _transport ??= new SimTransport(_process, self);
+    internal ITransport Transport(Protocols.Peers.PeerId self) => _transport ??= new SimTransport(_process, self);
 
     /// <summary>Sets this process's datagram handler. It runs outside any actor, so it should forward to one.</summary>
     public void OnDatagram(Action<SimNode, ReadOnlyMemory<byte>> handler) => _process.OnDatagram = handler;

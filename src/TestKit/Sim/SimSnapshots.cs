@@ -5,7 +5,7 @@ namespace QuilActors.TestKit.Sim;
 
 /// <summary>A simulated snapshot store that shares the journal's file: when a save completes, the snapshot and all
 /// earlier events are durable.</summary>
-public sealed class SimSnapshots : ISnapshots
+sealed class SimSnapshots : ISnapshots
 {
     static readonly TraceName SaveName = new("snapshot-save");
 

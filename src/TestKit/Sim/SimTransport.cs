@@ -6,7 +6,7 @@ namespace QuilActors.TestKit.Sim;
 
 /// <summary>A process's simulated transport: connections of ordered streams. A partition blocks traffic silently, and a
 /// connection stalled for 30 s closes. A dead process is silent until its successor answers with a reset.</summary>
-public sealed class SimTransport : ITransport, IBlockTransport
+sealed class SimTransport : ITransport, IBlockTransport
 {
     static readonly TimeSpan DialDeadline = TimeSpan.FromSeconds(10);
     static readonly TimeSpan DialRetry = TimeSpan.FromSeconds(1);

@@ -7,7 +7,7 @@ namespace QuilActors.TestKit.VirtualTime;
 
 /// <summary>Runs actor systems on one thread in virtual time, for tests of a few actors. Nothing runs until the test
 /// advances it, and turns run in FIFO order. <see cref="World"/> adds nodes, disks and a network.</summary>
-public sealed class VirtualClock : IVirtualHost
+sealed class VirtualClock : IVirtualHost
 {
     static readonly long StartTicks = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks;
 

@@ -35,7 +35,7 @@ public sealed class MembersTests
     [Theory]
     [InlineData(MemberAim.Away, MemberState.Paused, true)]
     [InlineData(MemberAim.Out, MemberState.Left, false)]
-    public void One_of_three_can_be_stopped_as_soon_as_it_is_no_voter(MemberAim aim, MemberState state, bool stillVotes)
+    void One_of_three_can_be_stopped_as_soon_as_it_is_no_voter(MemberAim aim, MemberState state, bool stillVotes)
     {
         using var world = new ChainWorld(3);
         world.Start();

@@ -14,7 +14,7 @@ public sealed class OutboundChannelTests
     [InlineData(FramePriority.Control, NetLimits.ControlLaneBytesMax)]
     [InlineData(FramePriority.Own, NetLimits.OwnLaneBytesMax)]
     [InlineData(FramePriority.Forward, NetLimits.ForwardLaneBytesMax)]
-    public void A_lane_takes_its_bytes_and_drops_the_newest_beyond(FramePriority lane, int bytesMax)
+    void A_lane_takes_its_bytes_and_drops_the_newest_beyond(FramePriority lane, int bytesMax)
     {
         Assert.True(_channel.TryQueue(new byte[bytesMax - 1], lane));
         Assert.False(_channel.TryQueue(new byte[2], lane));

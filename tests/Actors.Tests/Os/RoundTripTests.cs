@@ -81,7 +81,7 @@ public sealed class RoundTripTests
     [Theory]
     [InlineData(3000, FilesError.BucketNotEmpty)]
     [InlineData(5000, FilesError.NoSuchBucket)]
-    public void A_nearby_member_waits_for_the_lease_that_another_has_raised(int stallMs, FilesError refusal)
+    void A_nearby_member_waits_for_the_lease_that_another_has_raised(int stallMs, FilesError refusal)
         => _net.Run(async () =>
         {
             await _net[0].AskAsync<BucketCreated>(new CreateBucket("docs"));

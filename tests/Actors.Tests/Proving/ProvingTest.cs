@@ -12,7 +12,7 @@ public abstract class ProvingTest : IDisposable
 {
     protected static readonly TimeSpan Deadline = Hang.Limit;
 
-    protected static readonly VdfProfile Profile = VdfProfile.Test256;
+    private protected static readonly VdfProfile Profile = VdfProfile.Test256;
 
     protected static readonly byte[] Challenge = [.. Enumerable.Range(0, 32).Select(i => (byte)i)];
 
@@ -20,7 +20,7 @@ public abstract class ProvingTest : IDisposable
 
     protected ActorSystem Sys { get; private set; } = NodeSystem.Create("proving", new EventStoresSetup(null, null));
 
-    protected static VdfArithmetics Arithmetics { get; } = VdfArithmetics.Auto();
+    private protected static VdfArithmetics Arithmetics { get; } = VdfArithmetics.Auto();
 
     public void Dispose()
     {
@@ -30,7 +30,7 @@ public abstract class ProvingTest : IDisposable
     }
 
     /// <summary>Ends the system and goes on in another one, as a process that is started again.</summary>
-    protected void Reboot(EventStoresSetup stores)
+    private protected void Reboot(EventStoresSetup stores)
     {
         Assert.True(Sys.Terminate().Wait(Deadline), "the system did not terminate");
         while (_inbox.TryTake(out _))

@@ -33,7 +33,7 @@ public sealed class BlobSweeperTests : VirtualTest
     [Theory]
     [InlineData(BlobStanding.Gone, 0)]
     [InlineData(BlobStanding.Held, 1)]
-    public void What_a_shard_released_goes_unless_another_one_needs_it(BlobStanding standing, int left)
+    void What_a_shard_released_goes_unless_another_one_needs_it(BlobStanding standing, int left)
     {
         _sweeper.Tell(new BlobsReleased([Hash]));
         Answer(standing);

@@ -59,7 +59,7 @@ public abstract class RelayTest
     protected async Task<string> PositionsAsync(long from = 0)
         => string.Join(' ', (await ReadAsync(from)).Entries.Select(static bytes => SpaceEntry.Decode(bytes)!.Position));
 
-    protected async Task<IReadOnlyList<ObjectInfo>> StoredAsync(string prefix = "")
+    private protected async Task<IReadOnlyList<ObjectInfo>> StoredAsync(string prefix = "")
         => (await Net[1].AskAsync<ObjectPage>(new ListObjects(Bucket, prefix, "", "", 1_000))).Items;
 
     protected Task SweepAsync(int node = 2) => Net[node].AskAsync<RelayDone>(new SweepSpaces(Bucket));

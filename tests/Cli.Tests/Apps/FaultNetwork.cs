@@ -9,7 +9,7 @@ public sealed class FaultNetwork : RunningNetwork
 {
     bool _needsHealing;
 
-    public static int CollectorPortOf(DevnetLayout layout) => layout.BasePort + 19;
+    internal static int CollectorPortOf(DevnetLayout layout) => layout.BasePort + 19;
 
     public Task KillAsync(int node)
     {

@@ -77,7 +77,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData(NodePhase.Following, 0, Health.Ok)]
     [InlineData(NodePhase.Following, 1, Health.Warning)]
     [InlineData(NodePhase.Syncing, 0, Health.Fault)]
-    public void A_node_is_as_well_as_its_health(NodePhase phase, int lost, object expected)
+    void A_node_is_as_well_as_its_health(NodePhase phase, int lost, object expected)
     {
         var status = HealthModel.Apply(
             new NodeStatus { Name = "n1", PeerId = "", Version = "", Phase = phase }, new() { LostBlocks = lost });

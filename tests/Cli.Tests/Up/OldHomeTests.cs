@@ -47,7 +47,8 @@ public abstract class OldHomeTests : IDisposable
 
     /// <summary>Opens the home in place, and checks it before and after <c>quil upgrade finish</c>.</summary>
     /// <param name="write">Changes the volume. It is called with "before" and with "after".</param>
-    protected Task ContinueAsync(Func<NodeLayout, string, Task>? write = null) => Home.RunAsync([], async layout =>
+    private protected Task ContinueAsync(
+        Func<NodeLayout, string, Task>? write = null) => Home.RunAsync([], async layout =>
     {
         await CheckVolumeAsync();
         if (write is not null)

@@ -12,7 +12,7 @@ public class RunningNetwork : IAsyncLifetime
 
     internal Devnet Devnet { get; private set; } = null!;
 
-    public DevnetLayout Layout => Devnet.Layout;
+    internal DevnetLayout Layout => Devnet.Layout;
 
     /// <summary>The only address that apps may fetch. A test starts its own server there.</summary>
     public string OutboundUrl { get; private set; } = "";

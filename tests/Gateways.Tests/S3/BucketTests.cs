@@ -1,3 +1,4 @@
+using System.Reflection;
 using QuilActors.Actors.Os;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
@@ -168,7 +169,7 @@ public class BucketTests : IAsyncLifetime
     [InlineData(FilesError.Locked, "403 AccessDenied")]
     [InlineData(FilesError.NoLock, "400 InvalidRequest")]
     [InlineData(FilesError.InvalidSetting, "400 MalformedXML")]
-    public async Task Every_failure_of_the_primitive_has_its_code(FilesError error, string answer)
+    async Task Every_failure_of_the_primitive_has_its_code(FilesError error, string answer)
     {
         _server.Files.Fault = _ => new FilesFailed(error, "why") { Code = "MalformedXML" };
         Assert.Equal(answer, await _client.TryAsync("GET", "/one/key"));
@@ -177,7 +178,8 @@ public class BucketTests : IAsyncLifetime
     [Fact]
     public void Every_failure_of_the_primitive_is_in_the_table_above()
         => Assert.Equal(Enum.GetValues<FilesError>().Length, typeof(BucketTests)
-            .GetMethod(nameof(Every_failure_of_the_primitive_has_its_code))!
+            .GetMethod(nameof(Every_failure_of_the_primitive_has_its_code),
+                BindingFlags.Instance | BindingFlags.NonPublic)!
             .GetCustomAttributes(typeof(InlineDataAttribute), false).Length);
 
     [Fact]

@@ -60,13 +60,13 @@ public class AwsChunkedDecoderTests
     [InlineData("0\r\nx-amz-checksum-crc32:AAAAAA==\r\n\r\n", ChunkedStatus.Malformed)]
     [InlineData("5\r\nhell", ChunkedStatus.NeedInput)]
     [InlineData("5\r\nhello\r\n0\r\n", ChunkedStatus.NeedInput)]
-    public void Framing_is_taken_by_the_letter(string body, ChunkedStatus status)
+    void Framing_is_taken_by_the_letter(string body, ChunkedStatus status)
         => Assert.Equal(status, Decode(body, 1000, 1000).Status);
 
     [Theory]
     [InlineData(1024, ChunkedStatus.NeedInput)]
     [InlineData(1025, ChunkedStatus.Malformed)]
-    public void A_line_has_a_limit(int length, ChunkedStatus status)
+    void A_line_has_a_limit(int length, ChunkedStatus status)
         => Assert.Equal(status, Decode("0;" + new string('x', length - 2), 2000, 2000).Status);
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class PresignedLinkTests
     [Theory]
     [InlineData(1175139620, null)]
     [InlineData(1175139621, AuthError.AccessDenied)]
-    public void The_version_2_example_of_the_S3_guide_is_valid_until_it_expires(long now, AuthError? error)
+    void The_version_2_example_of_the_S3_guide_is_valid_until_it_expires(long now, AuthError? error)
     {
         const string Query = "AWSAccessKeyId=A&Expires=1175139620&Signature=NpgCjnDzrM%2BWFzoENXmpNDUsSn8%3D";
         var request = new SignedRequest("GET", "/photos/puppy.jpg", Query, new Dictionary<string, string>());
@@ -33,7 +33,7 @@ public sealed class PresignedLinkTests
     [InlineData("x-amz-a:1\nx-amz-b:2\n/b/k", "x-amz-b=2&x-amz-a=1", null)]
     [InlineData("x-amz-a:1\nx-amz-b:2\n/b/k", "x-amz-a=1%0Ax-amz-b:2", AuthError.AccessDenied)]
     [InlineData("x-amz-security-token:t\n/b/k", "x-amz-security-token=t", AuthError.InvalidToken)]
-    public void A_version_2_link_does_only_what_was_signed(string text, string parameters, AuthError? error)
+    void A_version_2_link_does_only_what_was_signed(string text, string parameters, AuthError? error)
     {
         var query = $"{parameters}&{Version2(text)}";
         var request = new SignedRequest("PUT", "/b/k", query, new Dictionary<string, string>());

@@ -80,7 +80,7 @@ public class VectorTests
     [InlineData("authorization", "Bearer x", AuthError.AuthorizationHeaderMalformed)]
     [InlineData("authorization", "AWS4-HMAC-SHA256 Credential", AuthError.AuthorizationHeaderMalformed)]
     [InlineData("authorization", "AWS4-HMAC-SHA256 Credential=a/b", AuthError.AuthorizationHeaderMalformed)]
-    public void A_changed_header_is_refused(string name, string value, AuthError error)
+    void A_changed_header_is_refused(string name, string value, AuthError error)
     {
         var headers = GetHeaders();
         headers[name] = value;
@@ -98,7 +98,7 @@ public class VectorTests
     [InlineData("range;", "Range;", AuthError.AuthorizationHeaderMalformed)]
     [InlineData("Signature=f", "Signature=e", AuthError.SignatureDoesNotMatch)]
     [InlineData("Signature=f", "Signature=", AuthError.AuthorizationHeaderMalformed)]
-    public void A_changed_credential_is_refused(string from, string to, AuthError error)
+    void A_changed_credential_is_refused(string from, string to, AuthError error)
     {
         var headers = GetHeaders();
         headers["authorization"] = headers["authorization"].Replace(from, to, StringComparison.Ordinal);
@@ -131,7 +131,7 @@ public class VectorTests
     [InlineData("/Test.txt", "GET", AuthError.SignatureDoesNotMatch)]
     [InlineData("/./test.txt", "GET", AuthError.SignatureDoesNotMatch)]
     [InlineData("/%74est.txt", "GET", null)]
-    public void Path_and_method_are_signed_as_they_came(string path, string method, AuthError? error)
+    void Path_and_method_are_signed_as_they_came(string path, string method, AuthError? error)
         => Assert.Equal(error, Check(Get(GetHeaders(), path, method)));
 
     [Theory]
@@ -140,7 +140,7 @@ public class VectorTests
     [InlineData(901, AuthError.RequestTimeTooSkewed)]
     [InlineData(-900, null)]
     [InlineData(-901, AuthError.RequestTimeTooSkewed)]
-    public void A_clock_may_be_fifteen_minutes_off(int seconds, AuthError? error)
+    void A_clock_may_be_fifteen_minutes_off(int seconds, AuthError? error)
         => Assert.Equal(error, Check(Get(GetHeaders()), _now + TimeSpan.FromSeconds(seconds)));
 
     [Theory]
@@ -148,7 +148,7 @@ public class VectorTests
     [InlineData(86_401, AuthError.AccessDenied)]
     [InlineData(-900, null)]
     [InlineData(-901, AuthError.AccessDenied)]
-    public void A_presigned_request_is_good_until_it_expires(int seconds, AuthError? error)
+    void A_presigned_request_is_good_until_it_expires(int seconds, AuthError? error)
         => Assert.Equal(error, Check(Presigned(PresignedQuery()), _now + TimeSpan.FromSeconds(seconds)));
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class CircuitRelayTests
     [Theory]
     [InlineData(SecurityProtocol.Noise)]
     [InlineData(SecurityProtocol.Tls)]
-    public async Task A_circuit_authenticates_its_ends_carries_data_and_leaves_nothing(SecurityProtocol security)
+    async Task A_circuit_authenticates_its_ends_carries_data_and_leaves_nothing(SecurityProtocol security)
     {
         await using TransportEnd target = new(1), source = new(2, null, security);
         await using var relay = new TestRelay(target.Transport.Self);

@@ -34,7 +34,7 @@ public sealed class TlsTests
     [Theory]
     [InlineData(SecurityProtocol.Tls, SecurityProtocol.Noise)]
     [InlineData(SecurityProtocol.Noise, SecurityProtocol.Tls)]
-    public async Task A_side_that_speaks_one_protocol_is_met_in_it(
+    async Task A_side_that_speaks_one_protocol_is_met_in_it(
         SecurityProtocol first, SecurityProtocol second)
     {
         await using var both = new TransportEnd(1, null, first, second);

@@ -16,7 +16,7 @@ public sealed class MixReaderTests
     [Theory]
     [InlineData("off", MixRun.Off)]
     [InlineData("Always", MixRun.Always)]
-    public void The_ways_to_run_are_read(string text, MixRun run) => Assert.Equal(run, Load($"run={text}").Run);
+    void The_ways_to_run_are_read(string text, MixRun run) => Assert.Equal(run, Load($"run={text}").Run);
 
     [Fact]
     public void The_letters_of_the_largest_batch_fit_into_requests()

@@ -186,7 +186,7 @@ public class ValidationScenarios
     [InlineData(Verdict.Reject, 0, -1)]
     [InlineData(Verdict.Ignore, 0, 0)]
     [InlineData(Verdict.LocalFault, 0, 0)]
-    public void Only_accepted_messages_are_delivered_and_only_rejected_ones_charged(
+    void Only_accepted_messages_are_delivered_and_only_rejected_ones_charged(
         Verdict verdict, int delivered, double score)
     {
         var bench = new RouterBench(

@@ -129,7 +129,7 @@ public sealed class ChainRulesTests
     [InlineData(3, RequestResult.Applied)]
     [InlineData(2, RequestResult.Applied)]
     [InlineData(1, RequestResult.BadShardUpdate)]
-    public void A_shard_update_needs_two_thirds_of_the_provers(int signers, RequestResult expected)
+    void A_shard_update_needs_two_thirds_of_the_provers(int signers, RequestResult expected)
         => Assert.Equal(expected, ResultOf(_chain.Update(3, 0, 1, signers)));
 
     [Fact]

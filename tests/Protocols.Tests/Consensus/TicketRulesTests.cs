@@ -192,7 +192,7 @@ public sealed class TicketRulesTests
     [InlineData(4, 0, 1, FrameReject.BadVdf)]
     [InlineData(4, 2, 3, FrameReject.BadVdf)]
     [InlineData(5, 5, 0, FrameReject.TooLarge)]
-    public void A_frame_is_verified_up_to_its_first_forged_ticket(int count, int valid, int checks, FrameReject reject)
+    void A_frame_is_verified_up_to_its_first_forged_ticket(int count, int valid, int checks, FrameReject reject)
     {
         var reel = new TimeReel(Market.Chain.First);
         foreach (var node in Market.Chain.Made)

@@ -23,7 +23,7 @@ public sealed class BucketPolicyTests
     [InlineData("Deny", Account, "ann", Ruling.Allow, false)]
     [InlineData("Deny", All, Call.Root, Ruling.Allow, false)]
     [InlineData("Deny", Ann, Call.Root, Ruling.Allow, true)]
-    public void A_deny_of_either_side_wins_and_else_an_allow_of_either(
+    void A_deny_of_either_side_wins_and_else_an_allow_of_either(
         string effect, string principal, string? user, Ruling own, bool allows)
         => Assert.Equal(allows, Allows(Parse(effect, principal), user, own));
 
@@ -84,7 +84,7 @@ public sealed class BucketPolicyTests
     [InlineData("Allow", "Principal", Ruling.Allow, Ruling.Silent)]
     [InlineData("Deny", "NotPrincipal", Ruling.Silent, Ruling.Deny)]
     [InlineData("Deny", "Principal", Ruling.Deny, Ruling.Deny)]
-    public void A_namesake_inherits_no_advantage(string effect, string element, Ruling named, Ruling namesake)
+    void A_namesake_inherits_no_advantage(string effect, string element, Ruling named, Ruling namesake)
     {
         var document = $"{{'Statement':{{'Effect':'{effect}','{element}':{Ann},'Action':'*','Resource':'*'}}}}";
         var stored = new StoredPolicy(document.Replace('\'', '"'), 7).Encode();

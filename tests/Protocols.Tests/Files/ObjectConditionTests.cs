@@ -13,7 +13,7 @@ public class ObjectConditionTests
 
     static ObjectCondition NoneMatch(params string[] tags) => new() { NoneMatch = tags };
 
-    public static TheoryData<ObjectCondition, ConditionVerdict, ConditionVerdict> Conditions => new()
+    public static TheoryData Conditions => new TheoryData<ObjectCondition, ConditionVerdict, ConditionVerdict>
     {
         { ObjectCondition.None, ConditionVerdict.Holds, ConditionVerdict.Holds },
         { Match(ETag), ConditionVerdict.Holds, ConditionVerdict.Missing },
@@ -35,7 +35,7 @@ public class ObjectConditionTests
 
     [Theory]
     [MemberData(nameof(Conditions))]
-    public void A_condition_is_checked_against_the_object_or_its_absence(
+    void A_condition_is_checked_against_the_object_or_its_absence(
         ObjectCondition condition, ConditionVerdict there, ConditionVerdict absent)
     {
         Assert.Equal(there, condition.Check(_file));

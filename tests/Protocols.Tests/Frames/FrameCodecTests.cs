@@ -88,7 +88,7 @@ public sealed class FrameCodecTests
             }));
     }
 
-    public static TheoryData<SyncMessage> SyncMessages => new(
+    public static TheoryData SyncMessages => new TheoryData<SyncMessage>(
         new StatusRequest(new SyncStatus(Hash(1), 0, Hash(2), 5, Hash(3), Hash(4), 9)),
         new StatusReply(new SyncStatus(Hash(1), 0, Hash(2), 5, Hash(3), Hash(4), 9)),
         new GetSelectors(Hash(1), [1, 2, 3]),
@@ -106,7 +106,7 @@ public sealed class FrameCodecTests
 
     [Theory]
     [MemberData(nameof(SyncMessages))]
-    public void A_sync_message_reads_back_as_written(SyncMessage message)
+    void A_sync_message_reads_back_as_written(SyncMessage message)
     {
         var bytes = message.ToArray();
         var read = SyncMessage.TryRead(bytes);
@@ -118,7 +118,7 @@ public sealed class FrameCodecTests
 
     [Theory]
     [MemberData(nameof(SyncMessages))]
-    public void A_sync_message_with_one_other_byte_is_refused_or_written_back_equal(SyncMessage message)
+    void A_sync_message_with_one_other_byte_is_refused_or_written_back_equal(SyncMessage message)
     {
         for (var at = 0; at < message.ToArray().Length; at++)
         {

@@ -13,15 +13,15 @@ public sealed class BlobHoldsTests : ISchemaRules
 
     public BlobHoldsTests() => _replica = new ShardReplica(Name, this, static _ => false);
 
-    public bool IsWellFormed(AtomContent content) => true;
+    bool ISchemaRules.IsWellFormed(AtomContent content) => true;
 
     /// <summary>Here a vertex names the blob that its body tells.</summary>
-    public BlobRef? BlobOf(AtomKind kind, string typeIri, ReadOnlySpan<byte> body)
+    BlobRef? ISchemaRules.BlobOf(AtomKind kind, string typeIri, ReadOnlySpan<byte> body)
         => new(Samples.Bytes(body[0]), 10);
 
-    public Bytes32? RegisterOf(string typeIri) => null;
+    Bytes32? ISchemaRules.RegisterOf(string typeIri) => null;
 
-    public bool IsUsedOnce(string typeIri) => false;
+    bool ISchemaRules.IsUsedOnce(string typeIri) => false;
 
     [Fact]
     public void A_removed_blob_stays_until_an_entry_without_it_is_settled()

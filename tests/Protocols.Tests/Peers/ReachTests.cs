@@ -27,7 +27,7 @@ public sealed class ReachTests
     [InlineData("/ip4/8.8.8.8/tcp/1", Reach.Everywhere)]
     [InlineData("/ip6/2001:4860::1/tcp/1", Reach.Everywhere)]
     [InlineData("/dns4/node.example/tcp/1", Reach.Everywhere)]
-    public void An_address_says_from_where_it_can_be_dialled(string text, Reach reach)
+    void An_address_says_from_where_it_can_be_dialled(string text, Reach reach)
         => Assert.Equal(reach, Address(text).Reach);
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class ReachTests
     [InlineData(Reach.Machine, "127.0.0.1 10.0.0.5 8.1.1.1 ::1 2a00::5")]
     [InlineData(Reach.Site, "10.0.0.5 8.1.1.1 2a00::5")]
     [InlineData(Reach.Everywhere, "8.1.1.1 2a00::5")]
-    public void A_listener_on_all_interfaces_has_the_addresses_that_are_good_for_the_peer(Reach partner, string hosts)
+    void A_listener_on_all_interfaces_has_the_addresses_that_are_good_for_the_peer(Reach partner, string hosts)
     {
         const string Found = "127.0.0.1 10.0.0.5 8.1.1.1 ::1 fe80::2 2a00::5";
         IPAddress[] interfaces = [.. Found.Split(' ').Select(IPAddress.Parse)];

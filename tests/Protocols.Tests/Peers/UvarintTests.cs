@@ -36,7 +36,7 @@ public sealed class UvarintTests
     [InlineData("ffffffffffffffffff", UvarintStatus.Malformed)]
     [InlineData("ffffffffffffffff", UvarintStatus.NeedMore)]
     [InlineData("00", UvarintStatus.Done)]
-    public void A_prefix_waits_and_a_wrong_form_is_malformed(string hex, UvarintStatus expected)
+    void A_prefix_waits_and_a_wrong_form_is_malformed(string hex, UvarintStatus expected)
         => Assert.Equal(expected, Uvarint.Read(Convert.FromHexString(hex), out _, out _));
 
     [Fact]

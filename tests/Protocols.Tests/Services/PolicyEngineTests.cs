@@ -104,7 +104,7 @@ public sealed class PolicyEngineTests
     [InlineData("Resource", "event-source-mapping", Ruling.Deny)]
     [InlineData("NotResource", "event-source-mapping", Ruling.Deny)]
     [InlineData("NotResource", "function", Ruling.Allow)]
-    public void Only_its_function_exempts_a_mapping_from_a_deny(string element, string kind, Ruling ruling)
+    void Only_its_function_exempts_a_mapping_from_a_deny(string element, string kind, Ruling ruling)
     {
         const string Arn = $"arn:aws:lambda:us-east-1:{Number}:";
         var ann = Ann(AllowAll, $"'Effect':'Deny','Action':'*','{element}':'{Arn}{kind}:*'");

@@ -106,7 +106,7 @@ public sealed class OpenFrameTests
     [Theory]
     [InlineData(1, ChainPhase.Following)]
     [InlineData(60, ChainPhase.Syncing)]
-    public void A_peer_that_claims_a_longer_chain_does_not_stop_a_leader_with_a_recent_head(int age, ChainPhase phase)
+    void A_peer_that_claims_a_longer_chain_does_not_stop_a_leader_with_a_recent_head(int age, ChainPhase phase)
     {
         var round = new Round(Chain.Rules, default, 0) { Now = Head.Header.Timestamp + TimeSpan.FromSeconds(age) };
         round.OnPulse(Chain.Masters);

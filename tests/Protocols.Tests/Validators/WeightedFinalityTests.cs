@@ -79,7 +79,7 @@ public sealed class WeightedFinalityTests
     [Theory]
     [InlineData(16, Verdict.Accept)]
     [InlineData(64, Verdict.Ignore)]
-    public void A_vote_far_above_the_head_is_not_relayed(ulong ahead, Verdict verdict) => Assert.Equal(
+    void A_vote_far_above_the_head_is_not_relayed(ulong ahead, Verdict verdict) => Assert.Equal(
         verdict, _finality.On(new ProvedVote(VoteOf(AnyVoter, At(Final), Invented(Final + ahead)), null)));
 
     [Fact]

@@ -222,7 +222,7 @@ public abstract class JournalConformance
     }
 
     /// <summary>A fresh, empty store.</summary>
-    protected abstract ValueTask<JournalUnderTest> Open();
+    private protected abstract ValueTask<JournalUnderTest> Open();
 
     static StoredWrite Atomic(string id, JournalRow[] rows, int? shard = null, long epoch = 0)
         => new(id, rows, shard, epoch);

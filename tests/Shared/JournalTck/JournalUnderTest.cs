@@ -6,7 +6,7 @@ namespace QuilActors.Shared.JournalTck;
 /// <param name="Journal">The store of events.</param>
 /// <param name="TakeLease">Gives a shard to its next owner; returns the new epoch, starting at 1.</param>
 /// <param name="Close">Releases it.</param>
-public sealed record JournalUnderTest(
+sealed record JournalUnderTest(
     IJournal Journal, Func<int, Task<long>> TakeLease, Func<ValueTask> Close) : IAsyncDisposable
 {
     /// <inheritdoc />

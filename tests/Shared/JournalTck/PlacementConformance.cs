@@ -7,7 +7,7 @@ namespace QuilActors.Shared.JournalTck;
 /// <param name="Journal">What the leases guard.</param>
 /// <param name="Placement">One holder.</param>
 /// <param name="Close">Releases them.</param>
-public sealed record PlacementUnderTest(
+sealed record PlacementUnderTest(
     IJournal Journal, IShardPlacement Placement, Func<ValueTask> Close) : IAsyncDisposable
 {
     /// <inheritdoc />
@@ -85,7 +85,7 @@ public abstract class PlacementConformance
     }
 
     /// <summary>A fresh journal with one holder.</summary>
-    protected abstract ValueTask<PlacementUnderTest> Open();
+    private protected abstract ValueTask<PlacementUnderTest> Open();
 
     /// <summary>Begins a call. Stores in virtual time begin it inside their world.</summary>
     protected virtual Task<T> Begin<T>(Func<ValueTask<T>> call) => call().AsTask();
@@ -97,7 +97,7 @@ public abstract class PlacementConformance
     protected Task<T> Call<T>(Func<ValueTask<T>> call) => End(Begin(call));
 
     /// <summary>One event under a lease.</summary>
-    protected async Task<WriteOutcome> Write(PlacementUnderTest store, Lease lease, long number)
+    private protected async Task<WriteOutcome> Write(PlacementUnderTest store, Lease lease, long number)
     {
         JournalRow[] rows = [new(number, 638_000_000_000_000_000, [1], 1001, "M", lease.Owner)];
         var results = await Call(() => store.Journal.Write(
@@ -164,5 +164,5 @@ public abstract class SharedPlacementConformance : PlacementConformance
     }
 
     /// <summary>A second holder over the same journal; closed with it.</summary>
-    protected abstract ValueTask<IShardPlacement> Join(PlacementUnderTest store);
+    private protected abstract ValueTask<IShardPlacement> Join(PlacementUnderTest store);
 }

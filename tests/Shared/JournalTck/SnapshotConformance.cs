@@ -10,7 +10,7 @@ public abstract class SnapshotConformance : IAsyncLifetime
     const long Noon = 638_000_000_000_000_000;
 
     /// <summary>The store of the running test.</summary>
-    protected ISnapshots Snapshots { get; private set; } = null!;
+    private protected ISnapshots Snapshots { get; private set; } = null!;
 
     /// <inheritdoc />
     public async Task InitializeAsync() => Snapshots = await Open();
@@ -91,7 +91,7 @@ public abstract class SnapshotConformance : IAsyncLifetime
     }
 
     /// <summary>A fresh, empty store.</summary>
-    protected abstract ValueTask<ISnapshots> Open();
+    private protected abstract ValueTask<ISnapshots> Open();
 
     static SnapshotSelectionCriteria Criteria(long maxNumber, long maxTime, long minNumber, long minTime)
         => new(maxNumber, Time(maxTime), minNumber, Time(minTime));

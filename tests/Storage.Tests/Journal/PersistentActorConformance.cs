@@ -131,7 +131,7 @@ public abstract class PersistentActorConformance : IAsyncLifetime
         Assert.Equal("stored", await Ask(actor, "text"));
     }
 
-    protected abstract ValueTask<JournalDatabase> Open();
+    private protected abstract ValueTask<JournalDatabase> Open();
 
     protected abstract ValueTask Close();
 
@@ -185,7 +185,7 @@ public sealed class SqlitePersistentActors : PersistentActorConformance, IDispos
     readonly TemporaryFolder _folder = new();
     SqliteStore? _store;
 
-    protected override ValueTask<JournalDatabase> Open()
+    private protected override ValueTask<JournalDatabase> Open()
     {
         _store = SqliteStore.Open(_folder.File);
         return new(_store.Database);

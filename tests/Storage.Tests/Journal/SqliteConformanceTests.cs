@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Tests.Journal;
 
 public sealed class SqliteJournalConformance : JournalConformance
 {
-    protected override ValueTask<JournalUnderTest> Open()
+    private protected override ValueTask<JournalUnderTest> Open()
     {
         var folder = new TemporaryFolder();
         var store = SqliteStore.Open(folder.File);
@@ -42,7 +42,7 @@ public sealed class SingleProcessPlacementConformance : PlacementConformance
         }
     }
 
-    protected override ValueTask<PlacementUnderTest> Open()
+    private protected override ValueTask<PlacementUnderTest> Open()
     {
         var folder = new TemporaryFolder();
         var store = SqliteStore.Open(folder.File);
@@ -70,7 +70,7 @@ public sealed class SqliteSnapshotConformance : SnapshotConformance, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    protected override ValueTask<ISnapshots> Open()
+    private protected override ValueTask<ISnapshots> Open()
     {
         _store = SqliteStore.Open(_folder.File);
         return new ValueTask<ISnapshots>(_store.Snapshots);

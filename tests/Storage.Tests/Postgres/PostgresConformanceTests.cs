@@ -11,7 +11,7 @@ namespace QuilActors.Storage.Tests.Postgres;
 [NeedsPostgres]
 public sealed class PostgresJournalConformance(PostgresDatabase database) : JournalConformance
 {
-    protected override async ValueTask<JournalUnderTest> Open()
+    private protected override async ValueTask<JournalUnderTest> Open()
     {
         var store = await database.Open();
         var placement = await PostgresPlacement.Open(store, "test");
@@ -33,7 +33,7 @@ public sealed class PostgresPlacementConformance(PostgresDatabase database) : Sh
     readonly List<PostgresPlacement> _open = [];
     PostgresStore? _store;
 
-    protected override async ValueTask<PlacementUnderTest> Open()
+    private protected override async ValueTask<PlacementUnderTest> Open()
     {
         var store = _store = await database.Open();
         return new PlacementUnderTest(store.Journal, await NewHolder(), async () =>
@@ -44,7 +44,7 @@ public sealed class PostgresPlacementConformance(PostgresDatabase database) : Sh
         });
     }
 
-    protected override async ValueTask<IShardPlacement> Join(PlacementUnderTest store) => await NewHolder();
+    private protected override async ValueTask<IShardPlacement> Join(PlacementUnderTest store) => await NewHolder();
 
     async Task<PostgresPlacement> NewHolder()
     {
@@ -65,7 +65,7 @@ public sealed class PostgresSnapshotConformance(PostgresDatabase database) : Sna
         await base.DisposeAsync();
     }
 
-    protected override async ValueTask<ISnapshots> Open() => (_store = await database.Open()).Snapshots;
+    private protected override async ValueTask<ISnapshots> Open() => (_store = await database.Open()).Snapshots;
 }
 
 [Collection(PostgresTests.Name)]
@@ -74,7 +74,7 @@ public sealed class PostgresPersistentActors(PostgresDatabase database) : Persis
 {
     PostgresStore? _store;
 
-    protected override async ValueTask<JournalDatabase> Open()
+    private protected override async ValueTask<JournalDatabase> Open()
         => (_store = await database.Open()).Database;
 
     protected override ValueTask Close() => _store!.DisposeAsync();

@@ -50,7 +50,7 @@ public sealed class SpreadBlobsTests
     [Theory]
     [InlineData(BlobFault.Io)]
     [InlineData(BlobFault.DiskFull)]
-    public async Task A_machine_that_cannot_take_a_blob_leaves_it_to_the_next(BlobFault fault)
+    async Task A_machine_that_cannot_take_a_blob_leaves_it_to_the_next(BlobFault fault)
     {
         using var machines = new Machines(3);
         var (hash, data) = Machines.Blob(1);

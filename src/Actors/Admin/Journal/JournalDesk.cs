@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>Journal administration: lists, verifies and imports event streams while their actors keep
 /// running.</summary>
-public sealed class JournalDesk
+sealed class JournalDesk
 {
     /// <summary>Items of one page.</summary>
     public const int PageMax = 1000;

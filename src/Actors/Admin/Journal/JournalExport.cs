@@ -5,7 +5,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>Copies events and snapshots out of a journal, for an import.</summary>
-public sealed class JournalExport(ActorSystem system, JournalDesk desk)
+sealed class JournalExport(ActorSystem system, JournalDesk desk)
 {
     readonly EventStores _store = system.Events();
 

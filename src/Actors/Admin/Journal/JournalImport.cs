@@ -6,7 +6,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>A stream cannot be imported as it is.</summary>
-public sealed class ImportRefusedException(string message, string hint) : Exception(message)
+sealed class ImportRefusedException(string message, string hint) : Exception(message)
 {
     public string Hint { get; } = hint;
 }

@@ -7,7 +7,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Inspection;
 
 /// <summary>The running persistent actors of a system, by the names of their event streams.</summary>
-public sealed class PersistentActors
+sealed class PersistentActors
 {
     static readonly TimeSpan ReplayMax = TimeSpan.FromMinutes(1);
 

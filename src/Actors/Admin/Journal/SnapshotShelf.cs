@@ -8,7 +8,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>Snapshot administration: lists, creates and deletes actor snapshots.</summary>
-public sealed class SnapshotShelf
+sealed class SnapshotShelf
 {
     readonly ActorSystem _system;
     readonly ISnapshots _snapshots;

@@ -18,14 +18,14 @@ namespace QuilActors.Actors.Comms.Contacts;
 
 /// <summary>Another member of the network.</summary>
 /// <param name="IsHere">Connected and responsive.</param>
-public sealed record Contact(Card Card, PeerId Peer, bool IsHere)
+sealed record Contact(Card Card, PeerId Peer, bool IsHere)
 {
     public IdentityAddress Address => Card.Identity.Address;
 }
 
 /// <summary>The contacts. Sent to /user/comms on every change after the first <see cref="WantContacts"/>.</summary>
 /// <param name="IsMember">Whether this node is a contact of the others.</param>
-public sealed record ContactList(IReadOnlyList<Contact> Items, bool IsMember) : IDeadLetterSuppression
+sealed record ContactList(IReadOnlyList<Contact> Items, bool IsMember) : IDeadLetterSuppression
 {
     /// <summary>Identities that contacts had before, with the keys of their nodes.</summary>
     internal IReadOnlyList<(IdentityAddress Address, Bytes32 Node)> Former { get; init; } = [];

@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Comms;
 /// <summary>A persistent actor with encrypted state in a <see cref="SealedJournal"/>. State changes at once, but side
 /// effects wait for <see cref="WhenStored"/>. Changes made during one write go atomically into the next. A failed write
 /// stops the actor, and its parent restarts it.</summary>
-public abstract class SealedActor : EventSourcedActor, IWithTimers
+abstract class SealedActor : EventSourcedActor, IWithTimers
 {
     /// <summary>Roughly how many earlier states the disk and master key reveal; none after an idle period.</summary>
     public const int EventsPerSlot = 64;

@@ -7,41 +7,41 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Comms.Groups;
 
 /// <summary>A message that /user/comms routes to <c>groups</c>. The reply may be <see cref="CommsRefused"/>.</summary>
-public interface IGroupsMessage;
+interface IGroupsMessage;
 
 /// <summary>A request that concerns one group.</summary>
-public interface IGroupWish : IGroupsMessage
+interface IGroupWish : IGroupsMessage
 {
     Bytes32 Group { get; }
 }
 
 /// <summary>Answered by <see cref="GroupInfo"/> once it is stored, before the members have a key.</summary>
 /// <param name="Route">The route of all traffic between the members.</param>
-public sealed record CreateGroup(string Name, IReadOnlyList<IdentityRecord> Others, Route Route) : IGroupsMessage
+sealed record CreateGroup(string Name, IReadOnlyList<IdentityRecord> Others, Route Route) : IGroupsMessage
 {
     /// <summary>Under <see cref="GroupPolicy.Majority"/>, a request to add or remove someone is a vote.</summary>
     public GroupPolicy Policy { get; init; }
 }
 
 /// <summary>Answered by <see cref="GroupInfo"/> once the request is stored, as are the next three.</summary>
-public sealed record AddToGroup(Bytes32 Group, IdentityRecord Member) : IGroupWish;
+sealed record AddToGroup(Bytes32 Group, IdentityRecord Member) : IGroupWish;
 
 /// <summary>Removes a member. A member leaves by naming itself.</summary>
-public sealed record RemoveFromGroup(Bytes32 Group, IdentityAddress Member) : IGroupWish;
+sealed record RemoveFromGroup(Bytes32 Group, IdentityAddress Member) : IGroupWish;
 
 /// <summary>Starts a new epoch, which cannot be decrypted with previously stolen state.</summary>
-public sealed record HealGroup(Bytes32 Group) : IGroupWish;
+sealed record HealGroup(Bytes32 Group) : IGroupWish;
 
 /// <summary>Sends up to <see cref="Padding.DataBytesMax"/> to all other members; queued until there is a key.</summary>
 [Secret]
-public sealed record SendToGroup(Bytes32 Group, ReadOnlyMemory<byte> Data) : IGroupWish;
+sealed record SendToGroup(Bytes32 Group, ReadOnlyMemory<byte> Data) : IGroupWish;
 
 /// <summary>The Sender gets a <see cref="GroupInfo"/> of each group.</summary>
-public sealed record ListGroups : IGroupsMessage;
+sealed record ListGroups : IGroupsMessage;
 
 /// <summary>A group's status. Also sent to /user/comms when the group's actor starts and on every change.</summary>
 /// <param name="Trouble">Whom the group waits for, or who misbehaved and how; null if all is well.</param>
-public sealed record GroupInfo(
+sealed record GroupInfo(
     Bytes32 Id, string Name, Route Route, IReadOnlyList<IdentityRecord> Members, IReadOnlyList<IdentityAddress> Admins,
     uint Epoch, bool HasKey, bool IsMember, string? Trouble)
 {
@@ -52,6 +52,6 @@ public sealed record GroupInfo(
 /// <summary>A received group message, redelivered to /user/comms until the Sender gets <see cref="GroupTaken"/>. Only
 /// then is the next one delivered. Each member's messages arrive in order.</summary>
 [Secret]
-public sealed record GroupReceived(Bytes32 Group, IdentityAddress From, ReadOnlyMemory<byte> Data, long Number);
+sealed record GroupReceived(Bytes32 Group, IdentityAddress From, ReadOnlyMemory<byte> Data, long Number);
 
-public sealed record GroupTaken(long Number) : Akka.Event.IDeadLetterSuppression;
+sealed record GroupTaken(long Number) : Akka.Event.IDeadLetterSuppression;

@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Comms.Groups;
 
 /// <summary>/user/comms/groups: one child for each group of an identity, and their index.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class GroupSupervisor : Keeper
+sealed class GroupSupervisor : Keeper
 {
     const string IndexName = "index";
     const int EarlyMax = 1_000;

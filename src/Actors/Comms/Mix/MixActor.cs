@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Comms.Mix;
 /// <see cref="BatchMixed"/>, <see cref="BatchEnded"/> and <see cref="MemberBlamed"/>. It stores nothing, and has no
 /// timer or child while asleep.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
+sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>The most queries and tickets that may wait for the chain's reply; further ones are refused.</summary>
     const int HeldMax = 1_024;

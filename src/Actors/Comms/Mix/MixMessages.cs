@@ -4,19 +4,19 @@ using QuilActors.Protocols.Comms.Mix;
 namespace QuilActors.Actors.Comms.Mix;
 
 /// <summary>On the event stream: a batch's boxes, including cover traffic. Each node tries to decrypt all.</summary>
-public sealed record BatchMixed(IReadOnlyList<ReadOnlyMemory<byte>> Boxes);
+sealed record BatchMixed(IReadOnlyList<ReadOnlyMemory<byte>> Boxes);
 
 /// <summary>To /user/mix: starts the rounds. Answered by <see cref="MixAwake"/>, or by <see cref="CommsRefused"/> if
 /// the mix is off or the network has too few members for a committee.</summary>
-public sealed record WakeMix;
+sealed record WakeMix;
 
 /// <param name="Round">The interval between batches.</param>
-public sealed record MixAwake(TimeSpan Round);
+sealed record MixAwake(TimeSpan Round);
 
 /// <summary>To /user/mix; it wakes nothing. Answered by <see cref="MixStats"/>.</summary>
-public sealed record GetMixStats;
+sealed record GetMixStats;
 
 /// <param name="Epoch">Null where <paramref name="Refusal"/> says why there is none.</param>
 /// <param name="Waiting">Boxes of this node that have not come out yet.</param>
-public sealed record MixStats(
+sealed record MixStats(
     MixSettings Settings, MixPhase Phase, MixEpoch? Epoch, CommsRefused? Refusal, int Waiting, MixTally Tally);

@@ -5,5 +5,5 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Actors.Comms.Mix;
 
 /// <summary>The dependencies of /user/mix.</summary>
-public sealed record MixPorts(
+sealed record MixPorts(
     NodeIdentity Identity, SignatureScheme Signatures, Entropy Entropy, IActorRef Net, IActorRef Chain);

@@ -11,16 +11,16 @@ using QuilActors.Protocols.Comms.Sessions;
 namespace QuilActors.Actors.Comms.Sessions;
 
 /// <summary>A message that /user/comms routes to <c>post</c>.</summary>
-public interface IPostMessage;
+interface IPostMessage;
 
 /// <summary>Not answered: the peer's receipt is the answer.</summary>
-public sealed record SendPacket(IdentityAddress To, Route Route, Packet Packet) : IPostMessage;
+sealed record SendPacket(IdentityAddress To, Route Route, Packet Packet) : IPostMessage;
 
 /// <summary>Answered as a <see cref="SendRequest"/> is.</summary>
-public sealed record FetchOneTimeKey(Contact Of) : IPostMessage;
+sealed record FetchOneTimeKey(Contact Of) : IPostMessage;
 
 /// <summary>A received packet, authenticated as coming from this contact.</summary>
-public sealed record PacketCame(IdentityAddress From, Route Route, Packet Packet) : ISessionsMessage;
+sealed record PacketCame(IdentityAddress From, Route Route, Packet Packet) : ISessionsMessage;
 
 /// <summary>/user/comms/post: carries packets to and from contacts, over their connection or through the mix.</summary>
 sealed class PacketTransportActor : ReceiveActor, IInspectable

@@ -20,7 +20,7 @@ sealed record SessionLost(IdentityAddress Peer);
 
 /// <summary>Runs and persists one <see cref="Session"/>. A message is sent only after its ratchet step is durable, and
 /// a receipt only after the message that it confirms is.</summary>
-public sealed class SessionActor : SealedActor, IInspectable
+sealed class SessionActor : SealedActor, IInspectable
 {
     const string PeerPart = "peer";
 

@@ -13,7 +13,7 @@ namespace QuilActors.Actors.Shards;
 sealed record GetAtomMap(uint Shard) : IShardRequest<AtomMap>;
 
 /// <summary>Gives graph queries and updates access to /user/shards.</summary>
-public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
+sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
 {
     readonly ShardClient _shards = new(region, placement);
 

@@ -4,19 +4,19 @@ using QuilActors.Protocols.Hypergraph.Changeover;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>Asks /user/shards for the resharding status. Answer: <see cref="ShardChange"/>.</summary>
-public sealed record GetShardChange;
+sealed record GetShardChange;
 
 /// <summary>To /user/shards: request resharding to twice or half as many shards. Answer: <see cref="ShardChange"/> once
 /// the request is submitted to the chain, or <see cref="ShardsStay"/>.</summary>
-public sealed record ChangeShards(bool IsSplit);
+sealed record ChangeShards(bool IsSplit);
 
 /// <summary>The reshard request was refused.</summary>
 /// <param name="Reason">Why it was refused.</param>
 /// <param name="Hint">What to do.</param>
-public sealed record ShardsStay(string Reason, string Hint);
+sealed record ShardsStay(string Reason, string Hint);
 
 /// <summary>The steps of resharding (a split or a merge), as one node sees them.</summary>
-public enum ShardChangeStep
+enum ShardChangeStep
 {
     /// <summary>None is under way.</summary>
     Steady,
@@ -41,7 +41,7 @@ public enum ShardChangeStep
 /// <param name="Now">The serving shards.</param>
 /// <param name="Goal">The target shards; equal to the serving ones if no resharding is in progress.</param>
 /// <param name="Step">The current step.</param>
-public sealed record ShardChange(ShardPlacement Now, ShardPlacement Goal, ShardChangeStep Step);
+sealed record ShardChange(ShardPlacement Now, ShardPlacement Goal, ShardChangeStep Step);
 
 // From the resharding actor to the region. All are idempotent.
 

@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Shards;
 /// when the lease is lost. The parent actor passes on each <see cref="LeaseNotice"/>, watches the child, and calls
 /// <see cref="Ended"/> and <see cref="Start"/> to restart it.</summary>
 /// <remarks>Messages are buffered until the first lease. Those sent between a stop and a restart are lost.</remarks>
-public sealed class ShardHost : IDisposable
+sealed class ShardHost : IDisposable
 {
     /// <summary>Messages kept before the first lease; more are dead letters.</summary>
     public const int WaitingMax = 4096;
@@ -135,19 +135,19 @@ public sealed class ShardHost : IDisposable
 }
 
 /// <summary>To the parent of a shard's actor: hand it to the <see cref="ShardHost"/>.</summary>
-public abstract record LeaseNotice(ShardId Shard);
+abstract record LeaseNotice(ShardId Shard);
 
 /// <summary>The shard may run here.</summary>
-public sealed record LeaseTaken(Lease Lease) : LeaseNotice(Lease.Shard);
+sealed record LeaseTaken(Lease Lease) : LeaseNotice(Lease.Shard);
 
 /// <summary>The lease is lost, so the shard must stop.</summary>
-public sealed record LeaseLost(Lease Lease) : LeaseNotice(Lease.Shard);
+sealed record LeaseLost(Lease Lease) : LeaseNotice(Lease.Shard);
 
 /// <summary>The shard should move to another machine. The parent stops it gracefully.</summary>
-public sealed record LeaseMoves(Lease Lease) : LeaseNotice(Lease.Shard);
+sealed record LeaseMoves(Lease Lease) : LeaseNotice(Lease.Shard);
 
 /// <summary>The store of the leases failed.</summary>
-public sealed record LeaseMissed(ShardId Shard, Exception Error) : LeaseNotice(Shard);
+sealed record LeaseMissed(ShardId Shard, Exception Error) : LeaseNotice(Shard);
 
 /// <summary>Retries acquiring the lease.</summary>
-public sealed record LeaseWanted(ShardId Shard) : LeaseNotice(Shard);
+sealed record LeaseWanted(ShardId Shard) : LeaseNotice(Shard);

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Shards;
 /// <param name="PublicKeys">The active members. Each holds a replica, and a majority of them is a quorum.</param>
 /// <param name="Guests">Nodes that are joining, leaving or absent. They may read and write.</param>
 /// <param name="Former">Former members, whose batches remain valid.</param>
-public sealed record SetMembers(
+sealed record SetMembers(
     IReadOnlyList<Bytes32> PublicKeys, IReadOnlyList<Bytes32> Guests, IReadOnlyList<Bytes32> Former)
 {
     public SetMembers(IReadOnlyList<Bytes32> publicKeys) : this(publicKeys, [], [])

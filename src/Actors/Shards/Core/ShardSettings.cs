@@ -12,7 +12,7 @@ using QuilActors.Storage.Ports;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>The settings and dependencies of /user/shards.</summary>
-public sealed record ShardSettings
+sealed record ShardSettings
 {
     readonly StrongBox<SetMembers?> _currentMembers = new();
     readonly StrongBox<IActorRef?> _stripeReader = new();

@@ -5,19 +5,19 @@ using QuilActors.Actors.Systems;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>To <see cref="ShardHall"/>: run a shard for the leader at the other end of this channel.</summary>
-public sealed record TakeSeat(uint Shard, IActorRef Line);
+sealed record TakeSeat(uint Shard, IActorRef Line);
 
 /// <summary>To <see cref="ShardHall"/>: the leader has changed, so stop the previous leader's shards.</summary>
-public sealed record ClearHall;
+sealed record ClearHall;
 
 /// <summary>To <see cref="ShardHall"/>: hand off all shards before shutdown. Answer: <see cref="HallLeft"/>.</summary>
-public sealed record LeaveHall;
+sealed record LeaveHall;
 
-public sealed record HallLeft;
+sealed record HallLeft;
 
 /// <summary>The remote shard supervisor: has one <see cref="RemoteShardRunner"/> for each shard that this machine runs
 /// for the leading machine.</summary>
-public sealed class ShardHall : ReceiveActor
+sealed class ShardHall : ReceiveActor
 {
     readonly SortedDictionary<uint, (IActorRef Seat, IActorRef Line)> _runners = [];
     readonly SortedDictionary<uint, TakeSeat> _next = [];

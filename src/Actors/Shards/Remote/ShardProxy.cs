@@ -16,7 +16,7 @@ namespace QuilActors.Actors.Shards;
 /// <param name="Epoch">The lease's fencing epoch.</param>
 /// <param name="Owner">The machine.</param>
 /// <param name="Lost">Cancelled when the channel closes.</param>
-public sealed record FarLease(ShardId Shard, long Epoch, string Owner, CancellationToken Lost)
+sealed record FarLease(ShardId Shard, long Epoch, string Owner, CancellationToken Lost)
     : Lease(Shard, Epoch, Owner, Lost)
 {
     /// <summary>The local end of the channel to that machine.</summary>

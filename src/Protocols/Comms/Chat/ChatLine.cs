@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Chat;
 
-public enum LineKind : byte
+enum LineKind : byte
 {
     Sent,
     Received,
@@ -15,7 +15,7 @@ public enum LineKind : byte
 /// <summary>One line of a conversation's history.</summary>
 /// <param name="Number">Counts the lines of the conversation from 1.</param>
 /// <param name="From">The sender's name at that time.</param>
-public sealed record ChatLine(long Number, LineKind Kind, Route Route, Instant At, string From, string Text)
+sealed record ChatLine(long Number, LineKind Kind, Route Route, Instant At, string From, string Text)
     : ICanonical<ChatLine>
 {
     public void Write(CanonicalWriter writer)
@@ -37,7 +37,7 @@ public sealed record ChatLine(long Number, LineKind Kind, Route Route, Instant A
 
 /// <summary>A chat message on the wire or, if it has no text, the receipt for one.</summary>
 /// <param name="Id">Chosen at random by the sender, and unchanged on a resend.</param>
-public sealed record Remark(ulong Id, long AtMilliseconds, string Text) : ICanonical<Remark>
+sealed record Remark(ulong Id, long AtMilliseconds, string Text) : ICanonical<Remark>
 {
     public const int TextBytesMax = 16_000;
     const byte Version = 1;

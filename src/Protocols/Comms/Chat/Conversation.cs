@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Chat;
 
 /// <summary>Whether the user has verified a contact's identity.</summary>
-public enum Trust : byte
+enum Trust : byte
 {
     Unverified,
 
@@ -19,15 +19,15 @@ public enum Trust : byte
     Changed,
 }
 
-public sealed record Person(IdentityAddress Address, string Name);
+sealed record Person(IdentityAddress Address, string Name);
 
 /// <summary>A sent message that has no receipt yet.</summary>
 /// <param name="IsHandedOver">A session has queued it.</param>
-public sealed record Unconfirmed(long Line, Route Route, Remark Remark, bool IsHandedOver);
+sealed record Unconfirmed(long Line, Route Route, Remark Remark, bool IsHandedOver);
 
 /// <summary>A user's chat with one node or group. It outlives sessions and identities: a message stays pending until
 /// the peer's chat confirms it or the group accepts it.</summary>
-public sealed class Conversation
+sealed class Conversation
 {
     public const int UnconfirmedMax = 1_000;
     const int UnconfirmedBytesMax = 1 << 20;

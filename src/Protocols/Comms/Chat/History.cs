@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Comms.Chat;
 
 /// <summary>A chat archive: the key and page numbering of a history's older messages.</summary>
 /// <param name="First">Number of the first line of page 1.</param>
-public sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
+sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
 {
     public const int PageLines = 32;
 
@@ -29,7 +29,7 @@ public sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
 
 /// <summary>A conversation's messages. Only the newest are part of its state; older ones are archived in pages, so a
 /// long history costs neither memory nor start-up time.</summary>
-public sealed class History
+sealed class History
 {
     const string ShelfPart = "shelf", LinePart = "line";
 

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Comms.Contacts;
 /// <summary>A node's signed contact record: name, identity and prekeys. The node and the identity sign each other, so a
 /// third party can claim neither. The newest card wins.</summary>
 /// <param name="Name">Chosen by the node, and not necessarily unique.</param>
-public sealed record Card(string Name, long IssuedMilliseconds, PreKeyBundle Bundle, ReadOnlyMemory<byte> Signature)
+sealed record Card(string Name, long IssuedMilliseconds, PreKeyBundle Bundle, ReadOnlyMemory<byte> Signature)
     : ICanonical<Card>
 {
     public const int BytesMax = 8 * 1024;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Comms.Contacts;
 
 /// <summary>Sixty digits that two people compare out of band. Each half depends on one identity only, so a man in the
 /// middle needs a second preimage, not just a collision.</summary>
-public static class SafetyNumber
+static class SafetyNumber
 {
     const int GroupsPerHalf = 6;
 

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Comms.Groups;
 /// keeps the order and delivers at least once. Its owner calls <see cref="Store"/> and makes that durable before a
 /// packet leaves, one is acknowledged, or a message is shown.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class Group
+sealed class Group
 {
     const byte Version = 1;
     const string RosterPart = "roster", KeysPart = "keys";

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>Protocol messages that no pairwise session has accepted yet. A message for several members is stored once,
 /// and is preceded by any roster changes that a recipient may lack.</summary>
-public sealed class GroupOutbox
+sealed class GroupOutbox
 {
     const string LanesPart = "lanes";
 

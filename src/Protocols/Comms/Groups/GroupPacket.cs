@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>A group's payload in one private message: version, group id, then protocol messages to the end.</summary>
-public static class GroupPacket
+static class GroupPacket
 {
     internal const int BytesMax = 64 * 1024;
     const byte Version = 1;

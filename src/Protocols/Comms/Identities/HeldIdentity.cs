@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>An identity with all or some of its secrets, as stored in a keyring or a backup.</summary>
-public sealed class HeldIdentity : ICanonical<HeldIdentity>
+sealed class HeldIdentity : ICanonical<HeldIdentity>
 {
     const byte Version = 1;
 

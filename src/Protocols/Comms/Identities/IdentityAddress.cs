@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>The hash of an <see cref="IdentityRecord"/>. As text: Qx, then hash and checksum in base32.</summary>
-public readonly record struct IdentityAddress(Bytes32 Hash) : IComparable<IdentityAddress>
+readonly record struct IdentityAddress(Bytes32 Hash) : IComparable<IdentityAddress>
 {
     public const string Prefix = "Qx";
     public const int TextChars = 60;

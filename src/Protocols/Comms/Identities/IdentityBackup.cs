@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>A passphrase-encrypted identity as text that can be mailed or printed: the format name, the address, then
 /// in base64 a <see cref="PassphraseBox"/> and a checksum that distinguishes damage from a wrong passphrase.</summary>
-public sealed class IdentityBackup
+sealed class IdentityBackup
 {
     const string Family = "quilactors-identity/";
     const string Format = Family + "1";

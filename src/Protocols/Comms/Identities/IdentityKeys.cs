@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>An identity with its two independent private keys, for signing and for key agreement.</summary>
-public sealed class IdentityKeys
+sealed class IdentityKeys
 {
     readonly byte[] _signing;
 

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>The public keys of a messaging identity. The record's hash is the identity's address.</summary>
-public sealed class IdentityRecord(
+sealed class IdentityRecord(
     Bytes32 signingKey, Bytes32 agreementKey, byte pcasSuite, ReadOnlyMemory<byte> pcasKey, long createdMilliseconds)
     : ICanonical<IdentityRecord>
 {

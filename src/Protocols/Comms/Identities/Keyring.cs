@@ -4,17 +4,17 @@ namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>The successions as of a head.</summary>
 /// <param name="Final">The newest frame that is final by the votes in the head's branch.</param>
-public sealed record SuccessionsAt(Successions State, ulong Head, ulong Final);
+sealed record SuccessionsAt(Successions State, ulong Head, ulong Final);
 
 /// <summary>The next step of a pending rotation, recovery or veto.</summary>
 /// <param name="Request">The request to submit; null while waiting.</param>
 /// <param name="Text">The status shown to the user.</param>
-public sealed record KeyErrand(IPcasRequest? Request, string Text);
+sealed record KeyErrand(IPcasRequest? Request, string Text);
 
 /// <summary>A node's identities, one of which is in use, and their pending rotations, recoveries and vetoes. Only the
 /// intent is stored. Progress is read from the chain each time, so reorgs and restarts need no special
 /// handling.</summary>
-public sealed class Keyring
+sealed class Keyring
 {
     public const int IdentitiesMax = 64;
 

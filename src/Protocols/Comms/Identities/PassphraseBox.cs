@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>Passphrase encryption: a salt, then the data encrypted under an Argon2id key. Deliberately slow, so do not
 /// call it in an actor's message handler.</summary>
-public static class PassphraseBox
+static class PassphraseBox
 {
     /// <param name="place">Associated data, which must match on decryption.</param>
     public static byte[] Close(string passphrase, ReadOnlySpan<byte> plain, ReadOnlySpan<byte> place, Entropy entropy)

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Comms.Identities;
 
 /// <summary>A request about an identity's successor. The request's signer only pays the fee.</summary>
 [Experimental(Experiments.Diagnostic)]
-public interface IPcasRequest : IRequestBody
+interface IPcasRequest : IRequestBody
 {
     /// <summary>Null for another kind of request or a malformed body.</summary>
     static IPcasRequest? Of(Request request) => (RequestKind)request.Kind switch
@@ -20,7 +20,7 @@ public interface IPcasRequest : IRequestBody
 
 /// <summary>Commits to a clique and a successor without revealing either, which prevents front-running.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed record PcasCommit(IdentityAddress Address, Bytes32 Digest) : IPcasRequest, ICanonical<PcasCommit>
+sealed record PcasCommit(IdentityAddress Address, Bytes32 Digest) : IPcasRequest, ICanonical<PcasCommit>
 {
     public RequestKind Kind => RequestKind.PcasCommit;
 
@@ -39,7 +39,7 @@ public sealed record PcasCommit(IdentityAddress Address, Bytes32 Digest) : IPcas
 /// <param name="Old">The whole record: the chain does not know the keys behind an address.</param>
 /// <param name="Signature">Made with the old key; empty if that is lost.</param>
 [Experimental(Experiments.Diagnostic)]
-public sealed record PcasReveal(
+sealed record PcasReveal(
     IdentityRecord Old, ReadOnlyMemory<byte> Clique, Bytes32 Nonce, IdentityRecord Successor,
     ReadOnlyMemory<byte> Signature) : IPcasRequest, ICanonical<PcasReveal>
 {
@@ -79,7 +79,7 @@ public sealed record PcasReveal(
 
 /// <summary>A veto, signed with the old key, against a successor that was named without that key.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed record PcasVeto(IdentityRecord Old, ReadOnlyMemory<byte> Signature) : IPcasRequest, ICanonical<PcasVeto>
+sealed record PcasVeto(IdentityRecord Old, ReadOnlyMemory<byte> Signature) : IPcasRequest, ICanonical<PcasVeto>
 {
     static ReadOnlySpan<byte> Tag => "qa/pcas/veto/v1\0"u8;
 

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Comms.Identities;
 /// if a(u,v) = SHAKE128(salt || le32 u || le32 v) and x share an odd number of set bits. x is chosen so that k secret
 /// vertices form a clique. The only proof is to reveal them, so a key is single-use.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class PcasSuite
+sealed class PcasSuite
 {
     public const int CliqueBytesMax = 100;
     const int SaltBytes = 32;

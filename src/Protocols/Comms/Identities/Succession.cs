@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Comms.Identities;
 /// <param name="Changed">The frame that had the reveal, or the veto.</param>
 /// <param name="From">The first frame in which the successor counts, unless there was a veto.</param>
 [Experimental(Experiments.Diagnostic)]
-public sealed record Succession(
+sealed record Succession(
     IdentityAddress Old, IdentityAddress Successor, ulong Committed, ulong Changed, ulong From, bool IsVetoed)
     : ICanonical<Succession>
 {

@@ -11,12 +11,12 @@ namespace QuilActors.Protocols.Comms.Identities;
 /// <param name="TimelockFrames">From a reveal without the old key's signature until its successor counts.</param>
 /// <param name="TakesDevKeys">Whether <see cref="PcasSuite.Dev"/> keys are accepted.</param>
 [Experimental(Experiments.Diagnostic)]
-public readonly record struct PcasTerms(ulong TimelockFrames, bool TakesDevKeys);
+readonly record struct PcasTerms(ulong TimelockFrames, bool TakesDevKeys);
 
 /// <summary>The part of a chain's state that says which identity follows which, and the rules that change it.
 /// Immutable.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class Successions : ICanonical<Successions>
+sealed class Successions : ICanonical<Successions>
 {
     /// <summary>Frames from a commit to its reveal.</summary>
     public const ulong RevealFramesMin = 12, RevealFramesMax = 720;

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-public enum MixPhase
+enum MixPhase
 {
     Off,
     Asleep,
@@ -23,7 +23,7 @@ public enum MixPhase
 
 /// <summary>Misbehaviour proven by a member's own signature. Silence is excluded: the network may be at
 /// fault.</summary>
-public enum MixOffence
+enum MixOffence
 {
     Equivocation,
     Malformed,
@@ -32,7 +32,7 @@ public enum MixOffence
     WrongShare,
 }
 
-public enum MixAbort
+enum MixAbort
 {
     TooFewNodes,
     TooFewInputs,
@@ -50,7 +50,7 @@ public enum MixAbort
 /// <summary>A node's parameters and input for one batch.</summary>
 /// <param name="Number">Rounds since the year 1.</param>
 /// <param name="Boxes"><see cref="MixEpoch.SlotsEach"/> of them.</param>
-public sealed record BatchPlan(MixEpoch Epoch, long Number, IReadOnlyList<ReadOnlyMemory<byte>> Boxes)
+sealed record BatchPlan(MixEpoch Epoch, long Number, IReadOnlyList<ReadOnlyMemory<byte>> Boxes)
 {
     /// <summary>The last batch that this node wants to run.</summary>
     public long LastBatch { get; init; }
@@ -63,29 +63,29 @@ public sealed record BatchPlan(MixEpoch Epoch, long Number, IReadOnlyList<ReadOn
 }
 
 /// <summary>An input to a <see cref="MixBatch"/>.</summary>
-public abstract record BatchInput;
+abstract record BatchInput;
 
 /// <param name="From">The node at the other end of the connection.</param>
-public sealed record LetterCame(Bytes32 From, Letter Letter) : BatchInput;
+sealed record LetterCame(Bytes32 From, Letter Letter) : BatchInput;
 
 /// <summary>A member is unreachable until it is heard from again.</summary>
-public sealed record MemberLost(Bytes32 Key) : BatchInput;
+sealed record MemberLost(Bytes32 Key) : BatchInput;
 
 /// <summary>A member has moved on to a later batch.</summary>
-public sealed record MemberMovedOn(Bytes32 Key) : BatchInput;
+sealed record MemberMovedOn(Bytes32 Key) : BatchInput;
 
 /// <summary>An action or result emitted by a <see cref="MixBatch"/>.</summary>
-public abstract record BatchEffect;
+abstract record BatchEffect;
 
 /// <summary>Sends a protocol message. Delivery to each node must be ordered and confidential.</summary>
-public sealed record SendLetter(Bytes32 To, Letter Letter) : BatchEffect;
+sealed record SendLetter(Bytes32 To, Letter Letter) : BatchEffect;
 
-public sealed record PhaseEntered(MixPhase Phase) : BatchEffect;
+sealed record PhaseEntered(MixPhase Phase) : BatchEffect;
 
-public sealed record MemberBlamed(long Batch, Bytes32 Key, MixOffence Offence) : BatchEffect;
+sealed record MemberBlamed(long Batch, Bytes32 Key, MixOffence Offence) : BatchEffect;
 
 /// <param name="Abort">Null when it was mixed.</param>
-public sealed record BatchEnded(long Batch, MixAbort? Abort) : BatchEffect
+sealed record BatchEnded(long Batch, MixAbort? Abort) : BatchEffect
 {
     public IReadOnlyList<ReadOnlyMemory<byte>> Boxes { get; init; } = [];
 

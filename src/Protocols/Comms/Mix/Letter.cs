@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>The message types of a batch, in protocol order. docs/internals/messaging.md describes their
 /// bodies.</summary>
-public enum LetterKind : byte
+enum LetterKind : byte
 {
     Ticket = 1,
     Roster,
@@ -29,7 +29,7 @@ public enum LetterKind : byte
 /// <summary>The signed header of a mix message. Two that differ only in the digest prove equivocation.</summary>
 /// <param name="Context">The roster's id, or the epoch's for messages that need no roster.</param>
 /// <param name="Digest">The hash of the body.</param>
-public sealed record LetterHead(
+sealed record LetterHead(
     LetterKind Kind, int Layer, long Batch, int Author, Bytes32 Context, Bytes32 Digest, ReadOnlyMemory<byte> Signature)
     : ICanonical<LetterHead>
 {
@@ -62,7 +62,7 @@ public sealed record LetterHead(
 }
 
 /// <summary>A signed message of a batch. Not a record, so that shares in its body are never printed.</summary>
-public sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
+sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
 {
     public LetterHead Head => head;
 
@@ -87,7 +87,7 @@ public sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
 }
 
 /// <summary>Signs mix messages with the node's key, and verifies those of others.</summary>
-public sealed class LetterSigner(Bytes32 key, ReadOnlyMemory<byte> seed, SignatureScheme scheme)
+sealed class LetterSigner(Bytes32 key, ReadOnlyMemory<byte> seed, SignatureScheme scheme)
 {
     public Bytes32 Key => key;
 

@@ -13,7 +13,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 /// Up to the first layer every mixer of the roster is needed, and all must agree; after that any d^2 + t suffice. A
 /// finished batch still accepts messages as evidence of cheating.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class MixBatch : IDisposable
+sealed class MixBatch : IDisposable
 {
     readonly BatchPlan _plan;
     readonly MixRules _rules;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>The mix's members and committee for a range of frames. Members are identified by index.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class MixEpoch
+sealed class MixEpoch
 {
     public const ulong Frames = 720;
 

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 /// <param name="awake">How long rounds continue after a wake-up.</param>
 /// <param name="start">Batches up to this time are skipped: the node may have joined them before a restart.</param>
 [Experimental(Experiments.Diagnostic)]
-public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, Instant start)
+sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, Instant start)
 {
     /// <summary>Messages buffered per member for a batch not yet joined: ticket, roster, exhibit and leave.</summary>
     const int EarlyLettersMax = 4;

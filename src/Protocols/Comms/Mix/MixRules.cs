@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>The parameters of a mix. Nodes with different parameters do not mix with each other.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed record MixRules
+sealed record MixRules
 {
     /// <summary>Matches a node's peer limit.</summary>
     public const int SendersMax = 128;

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>Mix statistics since the node started, and the outcome of the latest batch.</summary>
-public sealed record MixTally
+sealed record MixTally
 {
     public long Mixed { get; init; }
 

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Comms.Sessions;
 /// <summary>The X3DH initial message, attached to the initiator's messages until it gets a reply.</summary>
 /// <param name="Key">The ephemeral X25519 key.</param>
 /// <param name="OneTimeId">0 for none.</param>
-public sealed record Hello(Suite Suite, Bytes32 Key, uint PreKeyId, uint OneTimeId, ReadOnlyMemory<byte> KemCipher)
+sealed record Hello(Suite Suite, Bytes32 Key, uint PreKeyId, uint OneTimeId, ReadOnlyMemory<byte> KemCipher)
     : ICanonical<Hello>
 {
     /// <summary>The id of the resulting ratchet.</summary>
@@ -31,7 +31,7 @@ public sealed record Hello(Suite Suite, Bytes32 Key, uint PreKeyId, uint OneTime
 }
 
 /// <summary>X3DH with ML-KEM: key agreement with a peer that may be offline. The initiator signs nothing.</summary>
-public static class Handshake
+static class Handshake
 {
     const int Key = Kdf.KeyBytes;
 

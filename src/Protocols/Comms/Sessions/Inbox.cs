@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Comms.Sessions;
 
 /// <summary>A reassembled message that waits for its reader.</summary>
 /// <param name="Number">Strictly increasing.</param>
-public sealed record Delivery(long Number, byte Type, ReadOnlyMemory<byte> Data);
+sealed record Delivery(long Number, byte Type, ReadOnlyMemory<byte> Data);
 
 /// <summary>Reorders and reassembles fragments, and holds messages until the reader acknowledges them.</summary>
 sealed class Inbox

@@ -6,22 +6,22 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Sessions;
 
 /// <summary>A packet between the two ends of a session. It may be lost, delayed or duplicated.</summary>
-public abstract record Packet;
+abstract record Packet;
 
 /// <summary>A ratchet-encrypted message.</summary>
 /// <param name="Hello">Set by the initiator until it gets a reply.</param>
-public sealed record Letter(UInt128 RatchetId, Hello? Hello, ReadOnlyMemory<byte> Message) : Packet;
+sealed record Letter(UInt128 RatchetId, Hello? Hello, ReadOnlyMemory<byte> Message) : Packet;
 
 /// <summary>A cumulative acknowledgement: the recipient has journaled all fragments before this one.</summary>
-public sealed record Receipt(long Next) : Packet;
+sealed record Receipt(long Next) : Packet;
 
 /// <summary>The sender does not have this ratchet, so a new handshake is needed.</summary>
-public sealed record Reset(UInt128 RatchetId) : Packet;
+sealed record Reset(UInt128 RatchetId) : Packet;
 
 /// <summary>Encodes packets between two identities, with a MAC that only they can compute. A forged packet therefore
 /// starts no actor and costs no handshake.
 /// <code>version 1 | sender 32 | route 1 | kind 1 | fields | MAC 16</code></summary>
-public sealed class PacketCodec
+sealed class PacketCodec
 {
     public const int BytesMax = 20 * 1024;
     const byte Version = 1;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Comms.Sessions;
 /// <summary>Splits a packet into fixed-size mix boxes and reassembles it. Each box is encrypted separately, so they are
 /// unlinkable.
 /// <code>id 16 | index 1 | count 1 | length 4 | bytes | zeros</code></summary>
-public sealed class Parcels(AgreementKey own, int boxBytes)
+sealed class Parcels(AgreementKey own, int boxBytes)
 {
     /// <summary>The most partly received packets; the oldest is evicted.</summary>
     public const int BegunMax = 256;

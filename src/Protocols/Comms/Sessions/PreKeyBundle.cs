@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Sessions;
 
 /// <summary>The cipher suite of a handshake.</summary>
-public enum Suite : ushort
+enum Suite : ushort
 {
     /// <summary>X25519.</summary>
     Qa1 = 1,
@@ -16,7 +16,7 @@ public enum Suite : ushort
 }
 
 /// <summary>A prekey that its owner gives out once and accepts once.</summary>
-public sealed record OneTimeKey(uint Id, Bytes32 Key) : ICanonical<OneTimeKey>
+sealed record OneTimeKey(uint Id, Bytes32 Key) : ICanonical<OneTimeKey>
 {
     public const int Bytes = sizeof(uint) + Bytes32.Length;
 
@@ -33,7 +33,7 @@ public sealed record OneTimeKey(uint Id, Bytes32 Key) : ICanonical<OneTimeKey>
 /// <param name="Node">Key of the node where it is reached.</param>
 /// <param name="Key">X25519.</param>
 /// <param name="KemKey">ML-KEM-768.</param>
-public sealed record PreKeyBundle(
+sealed record PreKeyBundle(
     IdentityRecord Identity, Bytes32 Node, IReadOnlyList<Suite> Suites, uint Id, Bytes32 Key,
     ReadOnlyMemory<byte> KemKey, long ExpiryMilliseconds, ReadOnlyMemory<byte> Signature) : ICanonical<PreKeyBundle>
 {

@@ -7,10 +7,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Sessions;
 
 /// <summary>An accepted handshake: its ratchet and first plaintext.</summary>
-public sealed record Answered(Ratchet Ratchet, Plaintext First);
+sealed record Answered(Ratchet Ratchet, Plaintext First);
 
 /// <summary>An identity's private prekeys, and the handshakes already accepted, to reject replays.</summary>
-public sealed class PreKeys
+sealed class PreKeys
 {
     /// <summary>The most keys issued but not yet used; the oldest is evicted.</summary>
     public const int OneTimeKeysMax = 100;

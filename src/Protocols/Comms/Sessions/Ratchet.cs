@@ -6,12 +6,12 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Sessions;
 
 /// <summary>A decrypted message.</summary>
-public readonly record struct Plaintext(byte Type, byte[] Data);
+readonly record struct Plaintext(byte Type, byte[] Data);
 
 /// <summary>QA1: the Double Ratchet with header encryption. Each message has its own key, and each change of direction
 /// mixes a new X25519 secret into the root key. A rejected message changes no state.
 /// <code>version 1 | suite 2 | nonce 24 | header 40 + 16 | padded body + 16</code></summary>
-public sealed class Ratchet
+sealed class Ratchet
 {
     public const int OverheadBytes = BodyAt + Aead.TagBytes;
 

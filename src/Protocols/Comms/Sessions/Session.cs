@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Comms.Sessions;
 /// in order, despite lost packets, restarts of either end, and replaced ratchets.
 /// <para>The owner supplies input, calls <see cref="Flush"/>, makes the state durable, and only then sends the packets
 /// and delivers <see cref="Waiting"/>.</para></summary>
-public sealed class Session
+sealed class Session
 {
     public const int MessageBytesMax = 256 * 1024;
 

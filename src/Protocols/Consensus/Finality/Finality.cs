@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// to a target. More than two thirds of the votes for one link justify its target, and finalize its source if the
 /// target is the very next checkpoint. Durable state changes only through <see cref="Apply"/>: persist the result of
 /// <see cref="Next"/>, apply it, and only then publish it.</summary>
-public sealed class Finality
+sealed class Finality
 {
     /// <summary>Votes kept per member: those with the highest targets.</summary>
     const int VotesHeld = 4;
@@ -384,7 +384,7 @@ public sealed class Finality
 /// <param name="Silent">Voters who did not vote on the last two checkpoints, as far as is known here.</param>
 /// <param name="Breaches">Voters who equivocated.</param>
 /// <param name="IsLate">Too few voters are active, or finality lags further behind the head than normal.</param>
-public sealed record FinalityState(
+sealed record FinalityState(
     Checkpoint Final, Checkpoint Justified, ulong Head, int Voters, int Needed, IReadOnlyList<Bytes32> Silent,
     IReadOnlyList<Bytes32> Breaches, bool IsLate)
 {

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A coin with its Merkle inclusion proof.</summary>
-public sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCoin>
+sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCoin>
 {
     internal const int BytesMin = Bytes32.Length + 16 + Bytes32.Length + 8 + 4 + 4;
 
@@ -29,7 +29,7 @@ public sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCo
 /// <param name="Certificate">Proves that the frame is final.</param>
 /// <param name="Header">The frame's header.</param>
 /// <param name="ShardsRoot">The sibling of the ledger root under the state root.</param>
-public sealed record LightBalance(
+sealed record LightBalance(
     FinalityCertificate Certificate, FrameHeader Header, Bytes32 LedgerRoot, Bytes32 ShardsRoot,
     IReadOnlyList<ProvedCoin> Coins) : ICanonical<LightBalance>
 {

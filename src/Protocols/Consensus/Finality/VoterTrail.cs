@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A final checkpoint with all its members: only the whole ring shows that no voter was left out.</summary>
-public sealed record VoterLink(FinalityCertificate Certificate, FrameHeader Header, ProverRing Ring)
+sealed record VoterLink(FinalityCertificate Certificate, FrameHeader Header, ProverRing Ring)
     : ICanonical<VoterLink>
 {
     const int RecordsMax = ConsensusLimits.MembersMax * ((1 << ConsensusLimits.ShardBitsMax) + 1);
@@ -59,7 +59,7 @@ public sealed record VoterLink(FinalityCertificate Certificate, FrameHeader Head
 
 /// <summary>A light-client proof of voter set changes since the genesis: the voters of each link vouch for the next.
 /// One link can span any number of changes, as long as more than a third of the previous voters still sign.</summary>
-public sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<VoterTrail>
+sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<VoterTrail>
 {
     const int LinksMax = 256;
 

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Extends a <see cref="VoterTrail"/> as the chain grows. It uses the votes in frames rather than gossip, so a
 /// node that is catching up also sees every change.</summary>
-public sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
+sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
 {
     /// <summary>Checkpoints that are not final yet and whose voters differ from the trail's.</summary>
     readonly List<Awaited> _awaited = [];

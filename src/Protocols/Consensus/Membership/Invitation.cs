@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Proof that a node knows the network's shared key: HMAC-SHA256 under that key of "qa/join", the filter and
 /// the node's public key. It is useless with any other public key.</summary>
-public static class Invitation
+static class Invitation
 {
     /// <summary>Verifies an invitation in constant time.</summary>
     public static bool IsOf(Bytes32 shown, ReadOnlySpan<byte> clusterKey, Bytes32 filter, Bytes32 publicKey)

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A node's desired membership state. Only its operator changes it; an eviction, for example, does
 /// not.</summary>
-public enum MemberAim : byte
+enum MemberAim : byte
 {
     /// <summary>It follows the chain without being a member.</summary>
     Out = 0,
@@ -17,7 +17,7 @@ public enum MemberAim : byte
 }
 
 /// <summary>Reconciles a node's actual membership state with its desired state.</summary>
-public static class OwnPlace
+static class OwnPlace
 {
     /// <summary>The next request to send; null if the desired state is reached or the node must wait.</summary>
     /// <param name="state">Null if the node has never been a member.</param>

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The mempool: requests that wait for a frame, highest fee first if the network charges fees. When it is
 /// full, the oldest request with the lowest fee is dropped.</summary>
 /// <param name="chargesFees">If false, fees are ignored, since nobody has checked that they can be paid.</param>
-public sealed class RequestPool(
+sealed class RequestPool(
     int requestsMax = ConsensusLimits.RequestPoolMax, long bytesMax = ConsensusLimits.RequestPoolBytesMax,
     bool chargesFees = false)
 {

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The current phase of this node's chain.</summary>
-public enum ChainPhase
+enum ChainPhase
 {
     Starting,
     Recovering,
@@ -16,7 +16,7 @@ public enum ChainPhase
 }
 
 /// <summary>When this node may lead on a parent. The time is null if it may not lead at all.</summary>
-public sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens)
+sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens)
 {
     internal static LeaderTurn Of(FrameNode parent, Bytes32 self, ConsensusProfile profile)
         => LeaderSchedule.PositionOf(parent, self) is { } position
@@ -26,34 +26,34 @@ public sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens)
 }
 
 /// <summary>An effect that a <see cref="Round"/> asks its host to execute.</summary>
-public abstract record RoundEffect;
+abstract record RoundEffect;
 
 /// <summary>Asks the work pool for all proofs that answer this frame's challenge. Reply:
 /// <see cref="WorkCut"/>.</summary>
-public sealed record CutWork(FrameNode Challenge) : RoundEffect;
+sealed record CutWork(FrameNode Challenge) : RoundEffect;
 
-public sealed record WorkCut(FrameNode Challenge, IReadOnlyList<WorkSummary> Work);
+sealed record WorkCut(FrameNode Challenge, IReadOnlyList<WorkSummary> Work);
 
 /// <summary>Compute the VDF proof of this header. Reply: <see cref="Round.OnProved"/> or
 /// <see cref="Round.OnNotProved"/>.</summary>
 /// <param name="Run">A unique id of the computation.</param>
-public sealed record ProveFrame(ulong Run, FrameHeader Header) : RoundEffect;
+sealed record ProveFrame(ulong Run, FrameHeader Header) : RoundEffect;
 
 /// <summary>Cancel a proof that is no longer needed.</summary>
-public sealed record StopProving(ulong Run) : RoundEffect;
+sealed record StopProving(ulong Run) : RoundEffect;
 
 /// <summary>Sign this node's frame and persist it before it is sent. Reply: <see cref="Round.OnStored"/>.</summary>
-public sealed record ProposeFrame(Frame Frame) : RoundEffect;
+sealed record ProposeFrame(Frame Frame) : RoundEffect;
 
 /// <summary>Validate and publish this node's frame, which is now in the journal.</summary>
-public sealed record PublishFrame(Frame Frame) : RoundEffect;
+sealed record PublishFrame(Frame Frame) : RoundEffect;
 
 /// <summary>The state machine of frame production: Recovering -> Syncing -> Following &lt;-> Leading (collect, prove,
 /// publish), or Degraded while there are too few peers. Feed it events, and execute the effects from
 /// <see cref="TryTake"/> in order.</summary>
 /// <param name="self">Address of this node.</param>
 /// <param name="peersMin">Responsive peers required to lead.</param>
-public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
+sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 {
     /// <summary>A node this many frames behind the best head it knows does not lead.</summary>
     const ulong BehindMax = 2;

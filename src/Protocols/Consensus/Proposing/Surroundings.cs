@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The preconditions for leading: enough connected and responsive peers, and a clock that agrees with theirs.
 /// Frames with timestamps from a wrong clock would all be undone.</summary>
 /// <param name="peersMin">The number of responsive peers required.</param>
-public sealed class Surroundings(int peersMin)
+sealed class Surroundings(int peersMin)
 {
     readonly HashSet<PeerId> _peers = [], _silent = [];
     ClockVerdict _clock;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The proof counts of one prover on a branch.</summary>
 /// <param name="Accepted">Proofs that frames include.</param>
 /// <param name="Missed">Challenges without an answer.</param>
-public readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong Missed)
+readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong Missed)
 {
     const int BytesExact = Bytes32.Length + 2 * 8;
 
@@ -31,7 +31,7 @@ public readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong M
 /// <param name="Root">The frame with its state.</param>
 /// <param name="Pulse">The pulse that it names.</param>
 /// <param name="Tallies">The proof counts of the frame's branch, by prover.</param>
-public sealed record ChainStart(FrameNode Root, MasterFrame Pulse, IReadOnlyList<ProofTally> Tallies)
+sealed record ChainStart(FrameNode Root, MasterFrame Pulse, IReadOnlyList<ProofTally> Tallies)
     : ICanonical<ChainStart>
 {
     /// <summary>Whether the parts are consistent and a known member signed the frame. Once consensus is open its

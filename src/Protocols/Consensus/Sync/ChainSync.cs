@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// order.</summary>
 /// <param name="reelFrames">The maximum reorg depth, in frames.</param>
 /// <param name="randomBytes">A source of unpredictable bytes.</param>
-public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> randomBytes, MasterLine line)
+sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> randomBytes, MasterLine line)
 {
     /// <summary>The timeout of a request to a peer.</summary>
     public static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(5);

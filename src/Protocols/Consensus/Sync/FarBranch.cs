@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A deep fork: a branch that diverged before the oldest frame of this node's reel. It is validated by the
 /// usual rules, frame by frame from a final one, so the fork choice does not depend on a peer's claims.</summary>
-public sealed class FarBranch
+sealed class FarBranch
 {
     readonly ChainRules _rules;
     readonly MasterFrame _firstPulse;

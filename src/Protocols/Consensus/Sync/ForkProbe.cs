@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>Finds the common ancestor of two branches, as with a block locator: exponential steps back from the head,
 /// then finer steps between the last matching and the first differing number.</summary>
-public static class ForkProbe
+static class ForkProbe
 {
     /// <summary>head, head-1, head-2, head-4, .. and the first one, ascending.</summary>
     /// <param name="first">The oldest frame that is kept.</param>

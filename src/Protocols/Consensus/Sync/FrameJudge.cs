@@ -8,10 +8,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>An effect that a <see cref="FrameJudge"/> asks its host to execute.</summary>
-public abstract record FrameDecision;
+abstract record FrameDecision;
 
 /// <summary>Verify the VDF proof of this header. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
-public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision
+sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision
 {
     /// <summary>The frame's requests. The host may verify their signatures before it replies.</summary>
     internal IReadOnlyList<Request> Requests { get; init; } = [];
@@ -25,7 +25,7 @@ sealed record CheckTicket(Bytes32 HeaderHash, Request Ticket) : FrameDecision;
 
 /// <summary>Asks the work pool for the proof bodies of these summaries, fetched from peers if necessary.</summary>
 /// <param name="Attempt">The number of earlier attempts. A retry asks other peers.</param>
-public sealed record RequireWork(
+sealed record RequireWork(
     Bytes32 HeaderHash, FrameNode Challenge, IReadOnlyList<WorkSummary> Work, PeerId? Source, int Attempt)
     : FrameDecision
 {
@@ -34,26 +34,26 @@ public sealed record RequireWork(
 }
 
 /// <summary>The reply to <see cref="RequireWork"/>.</summary>
-public sealed record WorkRequired(Bytes32 HeaderHash, WorkReject Reject, bool Missing)
+sealed record WorkRequired(Bytes32 HeaderHash, WorkReject Reject, bool Missing)
 {
     /// <summary>The result of recomputing the missing bodies.</summary>
     internal WorkAudit Audit { get; init; }
 }
 
 /// <summary>A frame with an unknown parent arrived.</summary>
-public sealed record ParentMissing(ulong Number, PeerId? Source) : FrameDecision;
+sealed record ParentMissing(ulong Number, PeerId? Source) : FrameDecision;
 
 /// <summary>A retry timer: call <see cref="FrameJudge.Resume"/> after this delay.</summary>
-public sealed record LookAgain(Bytes32 HeaderHash, TimeSpan After) : FrameDecision;
+sealed record LookAgain(Bytes32 HeaderHash, TimeSpan After) : FrameDecision;
 
 /// <summary>To the chain: a frame was added to the reel, possibly changing the head.</summary>
-public sealed record AppendFrame(FrameNode Node, HeadChange? Change) : FrameDecision;
+sealed record AppendFrame(FrameNode Node, HeadChange? Change) : FrameDecision;
 
 /// <summary>To the chain: the head moved to a frame that was already in the reel.</summary>
-public sealed record MoveHead(HeadChange Change) : FrameDecision;
+sealed record MoveHead(HeadChange Change) : FrameDecision;
 
 /// <summary>Equivocation: a prover signed two frames on one parent.</summary>
-public sealed record TwinsFound(Evidence Evidence) : FrameDecision;
+sealed record TwinsFound(Evidence Evidence) : FrameDecision;
 
 /// <summary>The validation result for those who submitted a frame. Validation has ended unless the frame
 /// waits.</summary>
@@ -62,7 +62,7 @@ public sealed record TwinsFound(Evidence Evidence) : FrameDecision;
 /// <param name="Reject">Why it was rejected.</param>
 /// <param name="Reason">An explanation if it was neither accepted nor rejected.</param>
 /// <param name="Waits">The frame is kept and retried automatically.</param>
-public sealed record FrameJudged(
+sealed record FrameJudged(
     Bytes32 HeaderHash, FrameHeader Header, Verdict Verdict, bool Joined, FrameReject Reject, string Reason,
     bool Waits = false) : FrameDecision
 {
@@ -74,7 +74,7 @@ public sealed record FrameJudged(
 /// Execute the effects from <see cref="TryTake"/> in order.</summary>
 /// <param name="self">Address of this node. The proof bodies of its own frames have already been verified.</param>
 /// <param name="reel">The frames accepted so far.</param>
-public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, MasterLine line)
+sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, MasterLine line)
 {
     /// <summary>Frames in validation at once. Further frames are ignored, and sync fetches them later.</summary>
     public const int FramesMax = 256;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>Frames whose parent is not known yet, indexed by parent. When it is full, the oldest is dropped.</summary>
 /// <param name="framesMax">The maximum number of frames.</param>
 /// <param name="bytesMax">Their maximum total size.</param>
-public sealed class OrphanPool(
+sealed class OrphanPool(
     int framesMax = ConsensusLimits.OrphansMax, long bytesMax = ConsensusLimits.OrphanBytesMax)
 {
     readonly Dictionary<Bytes32, List<Orphan>> _byParent = [];

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>Sampled verification of VDF proofs during a long sync. Proofs deeper than any reorg are sampled: forging a
 /// few gains only seconds, and forging many is detected at once. Newer proofs are all verified, and links, signatures,
 /// leaders and execution always are.</summary>
-public static class SpotChecks
+static class SpotChecks
 {
     /// <summary>On average one proof in this many is verified.</summary>
     public const int OneOf = 64;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>Finds the snapshot (<see cref="ChainStart"/>) on which a majority of the other members agree. Fewer than
 /// half of the members are assumed to lie, so that majority includes an honest one.</summary>
 /// <param name="others">The members except this node; a validator appears once for each seat.</param>
-public sealed class StartPoll(IReadOnlyCollection<PeerId> others)
+sealed class StartPoll(IReadOnlyCollection<PeerId> others)
 {
     readonly SortedDictionary<PeerId, (ulong Number, Bytes32 Digest)> _given = [];
 

@@ -5,44 +5,44 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>An effect that a <see cref="ChainSync"/> asks its host to execute.</summary>
-public abstract record SyncEffect;
+abstract record SyncEffect;
 
 /// <summary>Ask this peer. Its answer comes by <see cref="ChainSync.OnReply"/>, or <see cref="ChainSync.OnFailed"/>.
 /// </summary>
-public sealed record AskPeer(PeerId Peer, SyncMessage Question) : SyncEffect;
+sealed record AskPeer(PeerId Peer, SyncMessage Question) : SyncEffect;
 
 /// <summary>Prefetch frames from this peer. Reply: <see cref="RangeAnswered"/>, which carries the request so that it
 /// cannot be mistaken for the reply to another one.</summary>
-public sealed record AskRange(PeerId Peer, GetFrames Question) : SyncEffect;
+sealed record AskRange(PeerId Peer, GetFrames Question) : SyncEffect;
 
 /// <param name="Reply">Null when none came.</param>
-public sealed record RangeAnswered(AskRange Asked, SyncMessage? Reply);
+sealed record RangeAnswered(AskRange Asked, SyncMessage? Reply);
 
 /// <summary>A hedged request: repeat an unanswered request to this peer. Reply: <see cref="SecondAnswered"/>.</summary>
-public sealed record AskSecond(PeerId Peer, SyncMessage Question) : SyncEffect;
+sealed record AskSecond(PeerId Peer, SyncMessage Question) : SyncEffect;
 
 /// <param name="Reply">Null when none came.</param>
-public sealed record SecondAnswered(AskSecond Asked, SyncMessage? Reply);
+sealed record SecondAnswered(AskSecond Asked, SyncMessage? Reply);
 
 /// <summary>To the chain: selectors of the head's branch. Answer: <see cref="BranchSelectors"/> or
 /// <see cref="NotKept"/>.</summary>
-public sealed record ReadSelectors(IReadOnlyList<ulong> Numbers) : SyncEffect;
+sealed record ReadSelectors(IReadOnlyList<ulong> Numbers) : SyncEffect;
 
 /// <param name="Selectors">Zero where the branch has no such frame.</param>
-public sealed record BranchSelectors(IReadOnlyList<ulong> Numbers, IReadOnlyList<Bytes32> Selectors);
+sealed record BranchSelectors(IReadOnlyList<ulong> Numbers, IReadOnlyList<Bytes32> Selectors);
 
 /// <summary>Pulses fetched from a peer, ascending. Answered only by <see cref="MastersRefused"/>.</summary>
 /// <param name="Drawn">For old pulses that a second peer confirmed, which VDF proofs to verify. Null means all.</param>
-public sealed record ImportMasters(IReadOnlyList<MasterFrame> Frames, IReadOnlyList<bool>? Drawn = null) : SyncEffect;
+sealed record ImportMasters(IReadOnlyList<MasterFrame> Frames, IReadOnlyList<bool>? Drawn = null) : SyncEffect;
 
 /// <summary>An imported pulse was refused, and with it all later ones.</summary>
 /// <param name="IsForged">True if it is invalid; false if it could not be verified.</param>
-public sealed record MastersRefused(ulong Number, bool IsForged);
+sealed record MastersRefused(ulong Number, bool IsForged);
 
 /// <summary>Validate this frame. Reply: <see cref="FrameJudged"/>.</summary>
 /// <param name="Source">The peer that sent it; null for this node's own.</param>
 /// <param name="IsSpared">Skip the VDF proof: the frame is old and was not sampled.</param>
-public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
+sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
 {
     /// <summary>The headers that came after it, unverified; see <see cref="WorkWitnesses"/>.</summary>
     internal IReadOnlyList<FrameHeader> Successors { get; init; } = [];
@@ -54,16 +54,16 @@ public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = fal
 /// <summary>Validate this peer's branch, which diverged before the oldest frame of the reel. Replies:
 /// <see cref="BranchJudging"/>, then <see cref="BranchJudged"/> or <see cref="BranchRefused"/>.</summary>
 /// <param name="Head">Number of the head that the peer reported.</param>
-public sealed record JudgeBranch(PeerId Peer, ulong Head) : SyncEffect;
+sealed record JudgeBranch(PeerId Peer, ulong Head) : SyncEffect;
 
 /// <summary>Progress: a branch has been validated up to this frame.</summary>
-public sealed record BranchJudging(PeerId Peer, ulong Number);
+sealed record BranchJudging(PeerId Peer, ulong Number);
 
 /// <summary>All frames of the branch are valid.</summary>
 /// <param name="Start">The snapshot to install for this branch; null if the branch is too short.</param>
 /// <param name="From">Number of a final frame that it shares with this node's branch.</param>
 /// <param name="Checkpoints">Selectors of its checkpoints after that frame.</param>
-public sealed record BranchJudged(
+sealed record BranchJudged(
     PeerId Peer, FrameNode Head, ChainStart? Start, ulong From,
     IReadOnlyDictionary<ulong, Bytes32> Checkpoints)
 {
@@ -85,7 +85,7 @@ public sealed record BranchJudged(
 }
 
 /// <summary>Why the validation of a branch stopped early.</summary>
-public enum BranchFault
+enum BranchFault
 {
     /// <summary>No fault was found; retry later.</summary>
     None,
@@ -100,22 +100,22 @@ public enum BranchFault
     FramesGone,
 }
 
-public sealed record BranchRefused(PeerId Peer, string Reason, BranchFault Fault);
+sealed record BranchRefused(PeerId Peer, string Reason, BranchFault Fault);
 
 /// <summary>Switch to a better branch by installing its snapshot.</summary>
 /// <param name="Fork">The newest frame that both share, or an older one.</param>
-public sealed record TakeBranch(ChainStart Start, ulong Fork) : SyncEffect;
+sealed record TakeBranch(ChainStart Start, ulong Fork) : SyncEffect;
 
 /// <summary>This frame will be validated soon: verify its VDF proof in advance.</summary>
-public sealed record ExpectFrame(FrameHeader Header) : SyncEffect;
+sealed record ExpectFrame(FrameHeader Header) : SyncEffect;
 
 /// <summary>A write barrier: call <see cref="ChainSync.OnStored"/> once for each journal derived from the chain's, when
 /// it has stored everything up to this frame.</summary>
-public sealed record StoreFrames(ulong Number) : SyncEffect;
+sealed record StoreFrames(ulong Number) : SyncEffect;
 
 /// <summary>Look for a <see cref="ChainStart"/> until told otherwise. Answers: <see cref="StartSought"/>.</summary>
 /// <param name="Members">The members known to this node; null stops the search.</param>
-public sealed record SeekStart(ProverRing? Members) : SyncEffect
+sealed record SeekStart(ProverRing? Members) : SyncEffect
 {
     /// <summary>The key of each seat, if these vouch for the snapshot instead of the members.</summary>
     internal IReadOnlyList<Bytes32>? Seats { get; init; }
@@ -133,7 +133,7 @@ public sealed record SeekStart(ProverRing? Members) : SyncEffect
 /// <summary>The progress of the search for a snapshot.</summary>
 /// <param name="Alike">Members that offer the same snapshot.</param>
 /// <param name="Needed">How many must agree.</param>
-public sealed record StartSought(int Alike, int Needed)
+sealed record StartSought(int Alike, int Needed)
 {
     /// <summary>The problem and its remedy, for the operator.</summary>
     public string Text(ulong frame) => $"NoHistory: no peer has frame {frame} any more; {Alike} of {Needed} members "
@@ -146,18 +146,18 @@ public sealed record StartSought(int Alike, int Needed)
 /// <param name="FramesBehind">The distance to the best known head.</param>
 /// <param name="Reason">The current activity, for the operator.</param>
 /// <param name="IsStuck">No peer has the frames that come next.</param>
-public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect
+sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect
 {
     /// <summary>A member has reported its head.</summary>
     internal bool HasAnswer { get; init; }
 }
 
 /// <summary>For the log: sync with a peer failed, and the node backs off from it.</summary>
-public sealed record SyncFailed(PeerId Peer, string Reason) : SyncEffect;
+sealed record SyncFailed(PeerId Peer, string Reason) : SyncEffect;
 
 /// <summary>For the log: a frame and its descendants are kept and retried later.</summary>
-public sealed record SyncWaits(ulong Number, string Reason) : SyncEffect;
+sealed record SyncWaits(ulong Number, string Reason) : SyncEffect;
 
 /// <summary>For the log: no peer has this frame any more.</summary>
 /// <param name="From">The oldest frame that any of them has.</param>
-public sealed record FramesGone(ulong Number, ulong From) : SyncEffect;
+sealed record FramesGone(ulong Number, ulong From) : SyncEffect;

@@ -12,11 +12,11 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Reject">None when the header is fine so far.</param>
 /// <param name="HoldUntil">When to check again, if the header's pulse is unknown or its timestamp is in the
 /// future.</param>
-public readonly record struct HeaderVerdict(FrameReject Reject, Instant? HoldUntil = null);
+readonly record struct HeaderVerdict(FrameReject Reject, Instant? HoldUntil = null);
 
 /// <summary>The validity rules of a chain, as functions of a frame and its parent. Building and validating a frame use
 /// the same code.</summary>
-public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme? signatures = null)
+sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme? signatures = null)
 {
     readonly SignatureScheme _signatures = signatures ?? SignatureScheme.Ed25519;
     ValidProof? _lastProof;
@@ -362,7 +362,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
 }
 
 /// <summary>The order of work summaries in a frame: prover, then shard.</summary>
-public sealed class WorkOrder : IComparer<WorkSummary>
+sealed class WorkOrder : IComparer<WorkSummary>
 {
     public static WorkOrder Instance { get; } = new();
 

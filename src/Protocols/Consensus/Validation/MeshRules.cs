@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The rules for including mesh reports in a frame. Only reports from ring 0 count, so no others are
 /// accepted.</summary>
-public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
+sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
 {
     /// <summary>The epoch that reports in a child of the parent must cover; null in the first epoch, and once
     /// consensus is open.</summary>

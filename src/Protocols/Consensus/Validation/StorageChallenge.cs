@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Consensus;
 /// <see cref="IsComplete"/>; then <c>ToBody</c>.
 /// seed = H_qa/por(y || filter || shardId || prover); idx_0 = seed mod L; idx_(i+1) = SHA-256(seed || chunk_i ||
 /// u32be i || u32be c) mod L with c = 0, 1, .. until unused; k' = min(k, L) steps.</summary>
-public sealed class StorageChallenge
+sealed class StorageChallenge
 {
     readonly byte[] _seed;
     readonly uint _leafCount;
@@ -114,7 +114,7 @@ public sealed class StorageChallenge
 }
 
 /// <summary>The verifier's side: walks the given chunks again and checks them against the committed root.</summary>
-public static class StorageProofRules
+static class StorageProofRules
 {
     public static WorkReject Verify(StorageBody body, ShardEntry entry, Bytes32 seed, int stepsMax)
         => Verify(body, entry.ShardId, entry.ChunkRoot, entry.LeafCount, seed, stepsMax, entry.Trie);

@@ -21,7 +21,7 @@ enum WorkAudit
 
 /// <summary>Validates the answers to one frame's challenge, cheapest check first, using only that frame's
 /// state.</summary>
-public static class WorkRules
+static class WorkRules
 {
     /// <summary>The challenges of a frame. At chain level 1 these are all Active provers of every shard that has
     /// chunks and is due. Later levels challenge one prover for one shard.</summary>

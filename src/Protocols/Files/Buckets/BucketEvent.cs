@@ -12,7 +12,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>The request that caused a change, as reported in bucket events.</summary>
 /// <param name="Kind">How a single-part object was created: Put, Post or Copy.</param>
-public sealed record Cause(string Kind, string Principal, string Address, string RequestId)
+sealed record Cause(string Kind, string Principal, string Address, string RequestId)
 {
     /// <summary>The owner of the node, or the node itself.</summary>
     public static Cause Node { get; } = new("Put", "root", "", "");
@@ -28,7 +28,7 @@ public sealed record Cause(string Kind, string Principal, string Address, string
 /// that it reports, and removed after delivery.</summary>
 /// <param name="Queue">Empty for an event from or to an app. The message then also has its destination and hop count.
 /// </param>
-public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
+sealed record BucketEvent(string Queue, string Message, long CreatedMs)
 {
     const int MessageBytesMax = 32 << 10;
 

@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>What becomes of an object that is replaced or deleted.</summary>
-public enum Versioning
+enum Versioning
 {
     /// <summary>It is gone.</summary>
     Never,
@@ -23,7 +23,7 @@ public enum Versioning
 /// <summary>A bucket's public access block.</summary>
 /// <param name="RefusesPolicy">BlockPublicPolicy: a public policy cannot be set.</param>
 /// <param name="Restricts">RestrictPublicBuckets: a public policy gives anonymous callers no access.</param>
-public sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
+sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
 {
     public static AccessBlock Parse(string text)
     {
@@ -35,7 +35,7 @@ public sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
 
 /// <summary>A bucket's default server-side encryption.</summary>
 /// <param name="Key">Id, ARN or alias of a key of the key service; null for the cluster key alone.</param>
-public sealed record DefaultEncryption(string? Key)
+sealed record DefaultEncryption(string? Key)
 {
     public const string Plain = "AES256", Named = "aws:kms";
 
@@ -65,7 +65,7 @@ public sealed record DefaultEncryption(string? Key)
 }
 
 /// <summary>A bucket's parsed configuration. Immutable.</summary>
-public sealed class BucketRules
+sealed class BucketRules
 {
     /// <param name="bucket">Its name.</param>
     /// <param name="settings">Texts by their property.</param>

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 /// nodes after a staggered delay, in case they are offline. Facts may come in any order and more than once.</summary>
 /// <param name="self">This node.</param>
 /// <param name="members">All nodes that hold the shards.</param>
-public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
+sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
 {
     /// <summary>The stagger between successive nodes.</summary>
     public static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>A user's permissions on graphs. The user's own graph is readable unless a policy denies it; everything else
 /// needs an Allow.</summary>
-public sealed class GraphRights(Signer user)
+sealed class GraphRights(Signer user)
 {
     public const string Read = GraphNames.Read, Write = GraphNames.Write;
 

@@ -5,11 +5,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>When something expires, and by which rule.</summary>
-public sealed record Expiry(Instant At, string Rule);
+sealed record Expiry(Instant At, string Rule);
 
 /// <summary>When the objects, versions and unfinished uploads of a bucket expire. A time in days ends at the next
 /// midnight UTC; of several rules the earliest counts.</summary>
-public sealed class Lifecycle
+sealed class Lifecycle
 {
     const string Root = "LifecycleConfiguration";
     const int RulesMax = 1000;

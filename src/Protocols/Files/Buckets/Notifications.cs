@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 /// <summary>Which events of which keys go to a queue or function.</summary>
 /// <param name="Queue">Its ARN.</param>
 /// <param name="Events">Like <c>s3:ObjectCreated:*</c>.</param>
-public sealed record Notification(string Id, string Queue, IReadOnlyList<string> Events, string Prefix, string Suffix)
+sealed record Notification(string Id, string Queue, IReadOnlyList<string> Events, string Prefix, string Suffix)
 {
     public string QueueName => Queue[(Queue.LastIndexOf(':') + 1)..];
 
@@ -24,7 +24,7 @@ public sealed record Notification(string Id, string Queue, IReadOnlyList<string>
 }
 
 /// <summary>The NotificationConfiguration of a bucket.</summary>
-public static class Notifications
+static class Notifications
 {
     public const string Root = "NotificationConfiguration";
 

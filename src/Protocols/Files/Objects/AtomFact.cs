@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Os;
 /// <param name="Content">Current record.</param>
 /// <param name="Alive">Whether its newest incarnation has not been removed.</param>
 /// <param name="Register">Value of the type's own register: a bucket's creation time, a name's File.</param>
-public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value? Register)
+sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value? Register)
 {
     /// <summary>The node that wrote the record.</summary>
     public Bytes32 Author { get; init; }

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os;
 /// <summary>Encrypts the blocks of one attempt: key = HKDF-SHA256(object key, salt = attempt id,
 /// info "qa/os/block/v1"); AES-256-GCM with nonce = 4 zero bytes || u64be block number. What is stored is
 /// ciphertext || tag, and its address is the SHA-256 of that.</summary>
-public sealed class BlockCipher : IDisposable
+sealed class BlockCipher : IDisposable
 {
     /// <summary>Plaintext bytes of a full block.</summary>
     public const int BlockBytes = 1 << 20;
@@ -80,4 +80,4 @@ public sealed class BlockCipher : IDisposable
 }
 
 /// <summary>An encrypted block: its address, ciphertext || tag, and the tag again.</summary>
-public sealed record SealedBlock(Bytes32 Hash, ReadOnlyMemory<byte> Blob, UInt128 Tag);
+sealed record SealedBlock(Bytes32 Hash, ReadOnlyMemory<byte> Blob, UInt128 Tag);

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>Fixed fields of osx:Bucket.</summary>
-public sealed record BucketBody(string Name)
+sealed record BucketBody(string Name)
 {
     public byte[] ToArray() => Canonical.Write(this, static (ref CanonicalWriter writer, BucketBody body)
         => writer.Text(body.Name));
@@ -20,7 +20,7 @@ public sealed record BucketBody(string Name)
 }
 
 /// <summary>Fixed fields of osx:ObjectName.</summary>
-public sealed record ObjectNameBody(string Bucket, string Key)
+sealed record ObjectNameBody(string Bucket, string Key)
 {
     public byte[] ToArray() => Canonical.Write(this, static (ref CanonicalWriter writer, ObjectNameBody body) =>
     {
@@ -38,7 +38,7 @@ public sealed record ObjectNameBody(string Bucket, string Key)
 
 /// <summary>Fixed fields of os:Block: FileParent, BlockNumber, BlockSize (plaintext bytes), BlockHash (SHA-256 of
 /// ciphertext and tag: the address of BlockData), osx:tag.</summary>
-public sealed record BlockBody(AtomId FileParent, ulong Number, uint Size, Bytes32 Hash, UInt128 Tag)
+sealed record BlockBody(AtomId FileParent, ulong Number, uint Size, Bytes32 Hash, UInt128 Tag)
 {
     /// <summary>The stored bytes: ciphertext and tag.</summary>
     public BlobRef Blob => new(Hash, Size + BlockCipher.TagBytes);
@@ -67,7 +67,7 @@ public sealed record BlockBody(AtomId FileParent, ulong Number, uint Size, Bytes
 /// own block numbering and encryption key.</summary>
 /// <param name="Id">Salt of the blocks' key.</param>
 /// <param name="Size">Bytes of plaintext.</param>
-public readonly record struct Attempt(UInt128 Id, ulong Size)
+readonly record struct Attempt(UInt128 Id, ulong Size)
 {
     public uint BlockCount => (uint)((Size + BlockCipher.BlockBytes - 1) / BlockCipher.BlockBytes);
 }
@@ -83,7 +83,7 @@ public readonly record struct Attempt(UInt128 Id, ulong Size)
 /// <param name="WrappedKey">osx:wrappedKey: the object key encrypted with the cluster key, 60 bytes.</param>
 /// <param name="Attempts">In the order of the blocks: one, or one per part.</param>
 /// <param name="Metadata">User metadata, names ascending by UTF-8 bytes.</param>
-public sealed record FileBody(
+sealed record FileBody(
     string Name, ulong Size, string Octet, string Bucket, UInt128 Md5, bool IsMultipart, long CreatedMs,
     ReadOnlyMemory<byte> WrappedKey, IReadOnlyList<Attempt> Attempts, IReadOnlyList<KeyValuePair<string,
         string>> Metadata)

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Os;
 
 /// <summary>MD5 values as objects carry them. MD5 is what clients of the protocol compare; nothing here relies on it
 /// being hard to forge.</summary>
-public static class ETags
+static class ETags
 {
     /// <summary>16 bytes as a big-endian number.</summary>
     public static UInt128 Number(ReadOnlySpan<byte> md5) => BinaryPrimitives.ReadUInt128BigEndian(md5);

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>Makes the atoms of a file.</summary>
-public static class FileAtoms
+static class FileAtoms
 {
     public static AtomContent Block(Bytes32 file, ulong number, uint size, SealedBlock block)
         => AtomContent.Addressed(AtomKind.Vertex, Vocabulary.App, Vocabulary.Block,

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>A file of the catalogue: its address, shard and fixed fields.</summary>
-public sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)
+sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)
 {
     /// <summary>Its registers, by the property.</summary>
     public IReadOnlyDictionary<Bytes32, string> Settings { get; init; } = AtomFact.NoSettings;

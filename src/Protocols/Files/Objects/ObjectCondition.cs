@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>The result of evaluating a precondition.</summary>
-public enum ConditionVerdict
+enum ConditionVerdict
 {
     Holds,
 
@@ -13,7 +13,7 @@ public enum ConditionVerdict
 }
 
 /// <summary>The preconditions for replacing or deleting an object. Unset properties are not checked.</summary>
-public sealed record ObjectCondition
+sealed record ObjectCondition
 {
     /// <summary>Any object, as an entity tag.</summary>
     public const string Any = "*";

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Os;
 /// <summary>Wraps the random key of an object under the cluster key: nonce 12 || ciphertext 32 || tag 16, AES-256-GCM,
 /// associated data "qa/os/key/v1" || file address, so a wrapped key does not open in another file. From level 9 on,
 /// each file has a wrapping key of its own, so the cluster key has no limit of uses.</summary>
-public static class ObjectKey
+static class ObjectKey
 {
     /// <summary>The system metadata name of an SSE-KMS envelope, from which the key service recovers the data
     /// key.</summary>

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>A bucket's object lock configuration, with the default retention for new versions.</summary>
 /// <param name="Mode">Null without such a default.</param>
-public sealed record ObjectLock(string? Mode, int Days, int Years)
+sealed record ObjectLock(string? Mode, int Days, int Years)
 {
     public const string Root = "ObjectLockConfiguration";
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Os;
 
 /// <summary>What names and metadata may look like. Sizes in bytes of UTF-8.</summary>
-public static class ObjectRules
+static class ObjectRules
 {
     public const int BucketBytesMin = 3;
     public const int BucketBytesMax = 63;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 /// <param name="IsCompliance">Compliance mode, which nobody can bypass. Governance mode can be bypassed on request by a
 /// caller with that permission.</param>
 /// <param name="Until">To the millisecond.</param>
-public sealed record Retention(bool IsCompliance, Instant Until)
+sealed record Retention(bool IsCompliance, Instant Until)
 {
     public const string Governance = "GOVERNANCE", Compliance = "COMPLIANCE";
 

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>Parses S3 configuration XML, ignoring namespaces. Invalid input throws a <see cref="Refusal"/> with S3's
 /// error code.</summary>
-public static class SettingXml
+static class SettingXml
 {
     const int DepthMax = 8;
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Os;
 
 /// <summary>The tags of an object or bucket: unique keys with values, stored as lines of key, tab and value.</summary>
-public static class TagList
+static class TagList
 {
     public const int ObjectTagsMax = 10;
     public const int BucketTagsMax = 50;

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Os.Versions;
 /// <param name="Order">Milliseconds since 1970, and above that of each version that its writer knew.</param>
 /// <param name="IsNull">It is the version <c>null</c>, valid only while the name vertex points to it.</param>
 /// <param name="IsMarker">It is a delete marker.</param>
-public readonly record struct VersionMark(long Order, bool IsNull, bool IsMarker)
+readonly record struct VersionMark(long Order, bool IsNull, bool IsMarker)
 {
     public static VersionMark? Of(IReadOnlyDictionary<Bytes32, string> settings)
         => settings.Count > 0 ? Read(settings.GetValueOrDefault(Vocabulary.Version)) : null;
@@ -24,7 +24,7 @@ public readonly record struct VersionMark(long Order, bool IsNull, bool IsMarker
 
 /// <summary>Version ids: 12 hex digits of the order and 16 of the File address. An id encodes its sort position, so a
 /// listing can resume after a version that has since been deleted.</summary>
-public static class VersionIds
+static class VersionIds
 {
     public const string Null = "null";
 
@@ -44,12 +44,12 @@ public static class VersionIds
 /// <param name="Newer">The number of newer versions; above 1,000, a lower bound.</param>
 /// <param name="ReplacedMs">When the next newer version was written.</param>
 /// <param name="IsOnly">The key has no other version.</param>
-public sealed record VersionRow(FileRow File, int Newer, long ReplacedMs, bool IsOnly)
+sealed record VersionRow(FileRow File, int Newer, long ReplacedMs, bool IsOnly)
 {
     public bool IsLatest => Newer == 0;
 }
 
 /// <summary>A page of a listing of versions: keys in order, each from its newest version on.</summary>
-public sealed record VersionPage(
+sealed record VersionPage(
     IReadOnlyList<VersionRow> Versions, IReadOnlyList<string> Prefixes, bool IsTruncated, string NextKey,
     string NextVersion);

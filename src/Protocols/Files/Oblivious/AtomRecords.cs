@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Os.Oblivious;
 /// hyperedge's members as a list. Tables span all shards, since naming one would leak bits of the address's hash, and
 /// an address prefix does not determine the shard.</summary>
 [Experimental(Experiments.Diagnostic)]
-public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IRecordSource
+sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IRecordSource
 {
     static readonly OsSchema Rules = new();
 

@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Oblivious;
 
 /// <summary>An address or address prefix in hex, as command output shows it.</summary>
-public sealed record AddressDigits
+sealed record AddressDigits
 {
     public const int DigitsMin = 16;
 
@@ -34,11 +34,11 @@ public sealed record AddressDigits
     public bool Begin(string address) => address.StartsWith(Text, StringComparison.Ordinal);
 }
 
-public sealed record SheetProperty(string Name, string Value);
+sealed record SheetProperty(string Name, string Value);
 
 /// <summary>The result of a lookup: an atom's human-readable fields. It never has the body, which may hold a wrapped
 /// key.</summary>
-public sealed record AtomSheet(
+sealed record AtomSheet(
     string Address, string Kind, string Class, uint ShardId, IReadOnlyList<SheetProperty> Properties, int MemberCount)
 {
     /// <summary>Values were shortened, or atoms left out, to fit a record.</summary>
@@ -93,10 +93,10 @@ public sealed record AtomSheet(
     }
 }
 
-public sealed record AtomSheets(IReadOnlyList<AtomSheet> Items);
+sealed record AtomSheets(IReadOnlyList<AtomSheet> Items);
 
 /// <summary>A member of a hyperedge, as an item of a positional table.</summary>
-public sealed record MemberSheet(uint Role, ushort Position, string Kind, string Address)
+sealed record MemberSheet(uint Role, ushort Position, string Kind, string Address)
 {
     public static byte[] Pack(Member member) => Fields.Join(writer =>
     {
@@ -120,4 +120,4 @@ public sealed record MemberSheet(uint Role, ushort Position, string Kind, string
 [JsonSerializable(typeof(AtomSheets))]
 [JsonSerializable(typeof(MemberSheet))]
 [JsonSerializable(typeof(byte[]))]
-public sealed partial class LookupJson : JsonSerializerContext;
+sealed partial class LookupJson : JsonSerializerContext;

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Versions;
 
 /// <summary>A requested change to an object key.</summary>
-public abstract record NameChange(string Bucket, string Key)
+abstract record NameChange(string Bucket, string Key)
 {
     /// <summary>The id of the target version; null for the current object.</summary>
     public string? Version { get; init; }
@@ -47,7 +47,7 @@ public abstract record NameChange(string Bucket, string Key)
 /// <param name="Meant">The version that the change names, or the newest one.</param>
 /// <param name="IsMissing">The version exists, but its File has not reached this node yet.</param>
 /// <param name="Named">The File that the name vertex points to.</param>
-public sealed record NameState(BucketRules Rules, VersionRow? Meant, bool IsMissing, Bytes32? Named)
+sealed record NameState(BucketRules Rules, VersionRow? Meant, bool IsMissing, Bytes32? Named)
 {
     /// <summary>The order of the newest version; 0 for none.</summary>
     public long Order { get; init; }
@@ -66,7 +66,7 @@ public sealed record NameState(BucketRules Rules, VersionRow? Meant, bool IsMiss
 }
 
 /// <summary>Why a change is not made.</summary>
-public enum NameRefusal
+enum NameRefusal
 {
     None,
 
@@ -87,7 +87,7 @@ public enum NameRefusal
 /// <summary>The result of planning a change.</summary>
 /// <param name="Ops">The ops that make the change; empty if there is nothing to do.</param>
 /// <param name="File">The version that is made, changed or removed.</param>
-public sealed record NamePlan(IReadOnlyList<OpBody> Ops, FileRow? File)
+sealed record NamePlan(IReadOnlyList<OpBody> Ops, FileRow? File)
 {
     public NameRefusal Refusal { get; init; }
 

@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Os.Versions;
 /// <param name="isHeld">The caller holds the key's lock, so no other node does.</param>
 /// <param name="placement">Maps addresses to shards.</param>
 /// <param name="occasion">Author, time and a counter, which make new addresses unique.</param>
-public sealed class NamePlanner(
+sealed class NamePlanner(
     NameChange change, NameState state, bool isHeld, ShardPlacement placement,
     (Bytes32 Author, Instant Now, long Number) occasion)
 {

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The CRDT state of one atom: its ops, except those that are permanently superseded. Immutable, and
 /// independent of the order and repetition of ops.</summary>
-public sealed class AtomHistory
+sealed class AtomHistory
 {
     readonly Op[] _ops;
 

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <remarks>Versions share unchanged nodes, so old ones stay valid and are cheap. A small subtree is either an
 /// <see cref="AtomBucket"/> in memory or an <see cref="AtomRange"/> of the LSM tree. Until the first flush, shape and
 /// iteration order depend only on the atoms, not on their insertion order.</remarks>
-public sealed class AtomMap
+sealed class AtomMap
 {
     /// <summary>Ops or edits per chunk. A snapshot may have millions, too many to hold in memory.</summary>
     const int AtOnce = 1024;

@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 
 /// <summary>An immutable file of the LSM tree. It exists as long as this object is referenced, and any thread may read
 /// it.</summary>
-public interface IAtomFile
+interface IAtomFile
 {
     /// <summary>The file's sequence number; newer files have higher ones.</summary>
     long Number { get; }
@@ -18,7 +18,7 @@ public interface IAtomFile
 }
 
 /// <summary>The append-only writer of an LSM file.</summary>
-public interface IAtomOutput
+interface IAtomOutput
 {
     /// <summary>It can be read once the output is complete.</summary>
     IAtomFile File { get; }

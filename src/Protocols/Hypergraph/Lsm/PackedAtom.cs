@@ -26,7 +26,7 @@ enum AtomTraits : byte
 }
 
 /// <summary>Selects the atoms of a scan. Subtrees without a match are skipped.</summary>
-public enum AtomFilter
+enum AtomFilter
 {
     All,
     NoStatements,

@@ -10,14 +10,14 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 /// <param name="Hash">Distinguishes it from the event with that number in a different journal.</param>
 /// <param name="Stale">The number of ops up to this event that no snapshot covers.</param>
 /// <param name="SavedAtoms">The number of atoms in the newest snapshot.</param>
-public readonly record struct JournalMark(long Number, Bytes32 Hash, long Stale, int SavedAtoms);
+readonly record struct JournalMark(long Number, Bytes32 Hash, long Stale, int SavedAtoms);
 
 /// <summary>An LSM manifest: the key ranges and sorted runs of a fully flushed shard, from which recovery can start.
 /// Everything in it can be rebuilt from the journal.</summary>
 /// <param name="Mark">The journal position at the time of the flush.</param>
 /// <param name="Past">The snapshot header: the log ends, without ops.</param>
 /// <param name="Atoms">The map that <see cref="ShelfWriter"/> returned.</param>
-public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
+sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
 {
     /// <summary>Increase this when the format of packed atoms, sorted runs or the manifest changes. A manifest of
     /// another version is ignored, and the shard is rebuilt from its journal.</summary>

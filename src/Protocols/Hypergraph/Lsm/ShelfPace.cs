@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 /// <summary>The LSM flush policy: decides when the memtable is flushed and how long writes stall meanwhile. Compacting
 /// large files takes many seconds, and everything written in that time stays in memory.</summary>
 /// <param name="looseMax">The flush threshold, in bytes of ops.</param>
-public sealed class ShelfPace(long looseMax)
+sealed class ShelfPace(long looseMax)
 {
     /// <summary>How far the memtable may exceed the threshold during a flush.</summary>
     public const long OverrunBytes = 32 << 20;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 /// <summary>LSM flush and size-tiered compaction: writes a map's memtables to one new file, merged with the newest
 /// files that are not much larger. This keeps the files few, rewrites an atom at most once per doubling of the shard,
 /// and writes only sequentially. It may run on any thread while the map's owner continues.</summary>
-public sealed class ShelfWriter
+sealed class ShelfWriter
 {
     /// <summary>The most atoms in a key range. A range takes about 300 bytes of memory, and hashing it reads 64 bytes
     /// per atom.</summary>

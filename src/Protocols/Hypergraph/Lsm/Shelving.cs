@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 
 /// <summary>An LSM flush: writes the atoms and batches that a replica had in memory at one moment to files. The replica
 /// keeps running, and installs the result with <see cref="ShardReplica.Adopt"/>.</summary>
-public sealed class Shelving
+sealed class Shelving
 {
     readonly ISchemaRules _rules;
     readonly (LoggedBatch Logged, long Offset)[] _batches;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Models;
 
 /// <summary>The IRIs of rows, documents and property graphs. Each can be written in a query as <c>data:</c> and a
 /// name.</summary>
-public static class DataNames
+static class DataNames
 {
     /// <summary>Separates a document's IRI from the path of a nested part.</summary>
     public const char PartMark = '#';

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Hypergraph.Models;
 
 /// <summary>Converts JSON to statements: a field becomes a property, an array its values, and a nested object a
 /// separate resource.</summary>
-public sealed class Documents(DataShape shape, BlankNodes blanks)
+sealed class Documents(DataShape shape, BlankNodes blanks)
 {
     /// <summary>The size limit of a .json file, which is parsed in memory.</summary>
     public const int WholeBytesMax = 256 << 20;

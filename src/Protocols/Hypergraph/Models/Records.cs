@@ -5,11 +5,11 @@ namespace QuilActors.Protocols.Hypergraph.Models;
 
 /// <summary>The statements of one row, document, node or relationship.</summary>
 /// <param name="Replaces">Whether they replace all existing statements about their subjects.</param>
-public sealed record DataRecord(IReadOnlyList<Quad> Quads, bool Replaces);
+sealed record DataRecord(IReadOnlyList<Quad> Quads, bool Replaces);
 
 /// <summary>The import options for a file.</summary>
 /// <param name="Table">The class of its records and the prefix of their IRIs.</param>
-public sealed record DataShape(string Table)
+sealed record DataShape(string Table)
 {
     /// <summary>The columns or fields of the primary key; null for <c>id</c> or <c>_id</c>, if present.</summary>
     public IReadOnlyList<string>? Key { get; init; }

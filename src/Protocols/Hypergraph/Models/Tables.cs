@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph.Models;
 
 /// <summary>Converts CSV to statements. The header decides whether rows are table records, or nodes or relationships of
 /// a property graph.</summary>
-public static class Tables
+static class Tables
 {
     /// <param name="bytes">Is read several times.</param>
     /// <param name="doubt">Receives warnings about skipped titles and about guesses that may be wrong.</param>

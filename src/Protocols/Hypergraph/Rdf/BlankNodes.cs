@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>Creates blank nodes whose labels are scoped to one document or request.</summary>
 /// <param name="scope">Letters and digits that no other document has.</param>
-public sealed class BlankNodes(string scope)
+sealed class BlankNodes(string scope)
 {
     long _made;
 

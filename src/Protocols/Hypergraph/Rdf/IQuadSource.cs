@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>An RDF dataset that does not change during a query. A null term is a wildcard. A named graph exists while
 /// it has a statement.</summary>
-public interface IQuadSource
+interface IQuadSource
 {
     IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph);
 
@@ -14,7 +14,7 @@ public interface IQuadSource
     long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough);
 }
 
-public static class QuadSources
+static class QuadSources
 {
     public static IEnumerable<Quad> All(this IQuadSource source, Term graph) => source.Match(null, null, null, graph);
 

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>Validates and resolves IRIs. They are compared character by character, so <see cref="Uri"/>, which
 /// normalises them, is not used.</summary>
-public static class Iris
+static class Iris
 {
     /// <summary>The limit of an IRI that a node stores, or that a short text expands to.</summary>
     public const int CharsMax = 16 << 10;

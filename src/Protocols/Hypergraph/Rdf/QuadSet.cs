@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>An in-memory dataset, for files that are queried without a node, private graphs, and an update's pending
 /// inserts. Any number of threads may read it while none writes. A match is not affected by later changes.</summary>
-public sealed class QuadSet : IQuadSource
+sealed class QuadSet : IQuadSource
 {
     /// <summary>In the order of their insertion.</summary>
     public IReadOnlyCollection<Quad> Quads => field ??= new View(this);

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>A serialisation format for RDF statements or SPARQL results.</summary>
-public sealed class RdfFormat
+sealed class RdfFormat
 {
     RdfFormat(string[] names, params string[] mediaTypes) => (Names, MediaTypes) = (names, mediaTypes);
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>The RDF vocabulary and the well-known prefixes.</summary>
-public static class RdfNames
+static class RdfNames
 {
     public const string Prefix = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
     public const string SchemaPrefix = "http://www.w3.org/2000/01/rdf-schema#";
@@ -28,7 +28,7 @@ public static class RdfNames
 }
 
 /// <summary>Datatypes of XML Schema.</summary>
-public static class Xsd
+static class Xsd
 {
     public const string Prefix = "http://www.w3.org/2001/XMLSchema#";
     public const string String = Prefix + "string";

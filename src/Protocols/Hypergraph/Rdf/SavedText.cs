@@ -3,7 +3,7 @@ using System.Text;
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>Decodes text files: UTF-8, or UTF-16 with a byte order mark. Invalid bytes are rejected.</summary>
-public static class SavedText
+static class SavedText
 {
     public static Encoding Utf8 { get; } = new UTF8Encoding(false, throwOnInvalidBytes: true);
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 /// subject, predicate, object and graph, each a length-prefixed <see cref="Term.Pack"/>. It is asserted while its
 /// register <see cref="Stated"/> has a value. So inserts are idempotent, the later of an insert and a delete wins on
 /// all replicas, and a deleted statement is purged like a deleted object's name.</summary>
-public static class Statements
+static class Statements
 {
     public const string Type = Names.Prefix + "Statement";
 

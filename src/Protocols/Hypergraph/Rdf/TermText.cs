@@ -5,7 +5,7 @@ using System.Text;
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
 /// <summary>Terms in messages, plans and listings.</summary>
-public static class TermText
+static class TermText
 {
     // Includes terminal control characters. Both Turtle and JSON accept the escapes.
     static readonly SearchValues<char> Escaped = SearchValues.Create(

@@ -3,15 +3,15 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>Batches <see cref="From"/> to <see cref="To"/> of the own log are to be sent to a peer.</summary>
-public readonly record struct SendAppend(Bytes32 Peer, ulong From, ulong To);
+readonly record struct SendAppend(Bytes32 Peer, ulong From, ulong To);
 
 /// <summary>The result of a quorum write: a majority was reached, or it timed out.</summary>
-public readonly record struct MajorityOutcome(long Ticket, bool Reached);
+readonly record struct MajorityOutcome(long Ticket, bool Reached);
 
 /// <summary>Log replication progress: pushes this node's log of one shard to the other replicas and reports when a
 /// majority has journalled a write. Each peer has at most one Append in flight, with any number of batches. A failed
 /// peer is retried with backoff, or when it reconnects, from its last known position.</summary>
-public sealed class AppendLinks
+sealed class AppendLinks
 {
     public static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(200);
     public static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(5);

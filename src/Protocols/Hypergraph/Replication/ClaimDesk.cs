@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>A replica's table of advisory locks: one writer at a time has an atom. It is in memory only, and serves to
 /// keep fenced writes from aborting each other.</summary>
-public sealed class ClaimDesk
+sealed class ClaimDesk
 {
     /// <summary>The expiry of a lock that is never released. A write holds one for seconds at most.</summary>
     public static readonly TimeSpan HeldMax = TimeSpan.FromSeconds(60);

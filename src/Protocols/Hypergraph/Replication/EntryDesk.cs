@@ -9,14 +9,14 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// <param name="Entry">What is proposed.</param>
 /// <param name="Cut">The batches it is about.</param>
 /// <param name="BaseFrame">The head when it was made.</param>
-public sealed record EntryProposal(ShardEntry Entry, VersionVector Cut, ulong BaseFrame);
+sealed record EntryProposal(ShardEntry Entry, VersionVector Cut, ulong BaseFrame);
 
 /// <summary>The entry proposer: decides when to propose a shard entry to the chain, and collects the provers'
 /// signatures. The role rotates: for head n and shard s it is member (n + s) mod count, ordered by address. An entry
 /// covers a fixed cut, so concurrent writes block nothing and go into the next one.</summary>
 /// <param name="isHeir">The shard was created by resharding. Its first entry must cover its base and everything that
 /// each signer held when it began serving, and so every write that the old shards acknowledged.</param>
-public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false)
+sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false)
 {
     /// <summary>Frames until a cut that was proposed, by whomever, is proposed again.</summary>
     public const ulong RepeatFrames = 12;

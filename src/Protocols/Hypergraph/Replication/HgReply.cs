@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>A reply of the replication protocol. Canonical form: type u8, then the fields in order.</summary>
-public abstract record HgReply
+abstract record HgReply
 {
     private protected HgReply()
     {
@@ -64,7 +64,7 @@ public abstract record HgReply
 }
 
 /// <summary>The author's newest journalled batch. Also sent after a gap, so that the sender resumes there.</summary>
-public sealed record Appended(ulong Sequence) : HgReply
+sealed record Appended(ulong Sequence) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -74,7 +74,7 @@ public sealed record Appended(ulong Sequence) : HgReply
 }
 
 /// <summary>The blobs that the replica needs before it accepts the batches that reference them.</summary>
-public sealed record MissingBlobs(IReadOnlyList<Bytes32> Hashes) : HgReply
+sealed record MissingBlobs(IReadOnlyList<Bytes32> Hashes) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -86,7 +86,7 @@ public sealed record MissingBlobs(IReadOnlyList<Bytes32> Hashes) : HgReply
 }
 
 /// <summary>Versions of all shards of the replica that hold anything, by number.</summary>
-public sealed record VersionsReply(IReadOnlyList<(uint Shard, VersionVector Versions)> Shards) : HgReply
+sealed record VersionsReply(IReadOnlyList<(uint Shard, VersionVector Versions)> Shards) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -113,7 +113,7 @@ public sealed record VersionsReply(IReadOnlyList<(uint Shard, VersionVector Vers
 }
 
 /// <summary>Batches of one author, in order; fewer than asked when the page is full.</summary>
-public sealed record BatchesReply(IReadOnlyList<ReadOnlyMemory<byte>> Batches) : HgReply
+sealed record BatchesReply(IReadOnlyList<ReadOnlyMemory<byte>> Batches) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -122,7 +122,7 @@ public sealed record BatchesReply(IReadOnlyList<ReadOnlyMemory<byte>> Batches) :
     }
 }
 
-public sealed record BlobReply(ReadOnlyMemory<byte> Data) : HgReply
+sealed record BlobReply(ReadOnlyMemory<byte> Data) : HgReply
 {
     private protected override int BytesEstimate => Data.Length + 64;
 
@@ -133,13 +133,13 @@ public sealed record BlobReply(ReadOnlyMemory<byte> Data) : HgReply
     }
 }
 
-public sealed record BlobStored : HgReply
+sealed record BlobStored : HgReply
 {
     internal override void Write(ref CanonicalWriter writer) => writer.U8(6);
 }
 
 /// <summary>Ed25519 over H_qa/state(C(entry) || u64be baseFrame || C(cut)).</summary>
-public sealed record EntrySigned(ReadOnlyMemory<byte> Signature) : HgReply
+sealed record EntrySigned(ReadOnlyMemory<byte> Signature) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -149,7 +149,7 @@ public sealed record EntrySigned(ReadOnlyMemory<byte> Signature) : HgReply
 }
 
 /// <summary>The replica does not hold the whole cut yet; what it holds.</summary>
-public sealed record EntryBehind(VersionVector Versions) : HgReply
+sealed record EntryBehind(VersionVector Versions) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -159,7 +159,7 @@ public sealed record EntryBehind(VersionVector Versions) : HgReply
 }
 
 /// <summary>Whether the lock was granted or, for a release, was still held.</summary>
-public sealed record ClaimReply(bool IsHeld) : HgReply
+sealed record ClaimReply(bool IsHeld) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -171,7 +171,7 @@ public sealed record ClaimReply(bool IsHeld) : HgReply
 /// <summary>One page of a shard snapshot.</summary>
 /// <param name="Total">The number of ops sent so far on the last page; a larger number before.</param>
 /// <param name="Page">An encoded <see cref="ShardPast"/> with this page's ops.</param>
-public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
+sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -184,7 +184,7 @@ public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 /// <summary>A member's resharding progress.</summary>
 /// <param name="Stage">Its stage.</param>
 /// <param name="HasYours">Whether its new shards hold a batch that the requester wrote.</param>
-public sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
+sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -195,7 +195,7 @@ public sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
 }
 
 /// <summary>Why a replica refuses. The numbers are on the wire.</summary>
-public enum HgRefusal : byte
+enum HgRefusal : byte
 {
     Malformed = 1,
     NotAuthorised = 2,
@@ -219,7 +219,7 @@ public enum HgRefusal : byte
     Past = 12,
 }
 
-public sealed record HgRefused(HgRefusal Code, string Reason) : HgReply
+sealed record HgRefused(HgRefusal Code, string Reason) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>A request of the replication protocol. Canonical form: type u8, then the fields in order.</summary>
-public abstract record HgRequest
+abstract record HgRequest
 {
     private protected HgRequest()
     {
@@ -69,7 +69,7 @@ public abstract record HgRequest
 
 /// <summary>Appends batches of one author, in order. Answer: <see cref="Appended"/> after the journal's commit,
 /// <see cref="MissingBlobs"/> or <see cref="HgRefused"/>.</summary>
-public sealed record AppendBatches(uint Shard, IReadOnlyList<ReadOnlyMemory<byte>> Batches) : HgRequest
+sealed record AppendBatches(uint Shard, IReadOnlyList<ReadOnlyMemory<byte>> Batches) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -81,7 +81,7 @@ public sealed record AppendBatches(uint Shard, IReadOnlyList<ReadOnlyMemory<byte
 
 /// <summary>Asks for the versions of all shards. Answer: <see cref="VersionsReply"/>.</summary>
 /// <param name="Generation">The requester's shard generation. A replica that serves another one refuses.</param>
-public sealed record GetVersions(uint Generation = 0) : HgRequest
+sealed record GetVersions(uint Generation = 0) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -92,7 +92,7 @@ public sealed record GetVersions(uint Generation = 0) : HgRequest
 }
 
 /// <summary>Asks for a member's resharding stage. Answer: <see cref="StageReply"/>.</summary>
-public sealed record GetStage(uint Generation) : HgRequest
+sealed record GetStage(uint Generation) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -102,7 +102,7 @@ public sealed record GetStage(uint Generation) : HgRequest
 }
 
 /// <summary>Asks for an author's batches from a number on. Answer: <see cref="BatchesReply"/>.</summary>
-public sealed record GetBatches(uint Shard, Bytes32 Author, ulong From, uint BytesMax) : HgRequest
+sealed record GetBatches(uint Shard, Bytes32 Author, ulong From, uint BytesMax) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -115,7 +115,7 @@ public sealed record GetBatches(uint Shard, Bytes32 Author, ulong From, uint Byt
 }
 
 /// <summary>Asks for a blob. Answer: <see cref="BlobReply"/> or <see cref="HgRefused"/>.</summary>
-public sealed record GetBlob(Bytes32 Hash) : HgRequest
+sealed record GetBlob(Bytes32 Hash) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -125,7 +125,7 @@ public sealed record GetBlob(Bytes32 Hash) : HgRequest
 }
 
 /// <summary>Hands a blob over. Answer: <see cref="BlobStored"/> once it is durable.</summary>
-public sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgRequest
+sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgRequest
 {
     const int HeadBytesMax = 1 + 2 * Bytes32.Length + sizeof(uint);
 
@@ -173,7 +173,7 @@ public sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgReques
 /// <param name="Entry">Canonical ShardEntry.</param>
 /// <param name="Cut">The batches it is about.</param>
 /// <param name="BaseFrame">Chain-final frame it builds on.</param>
-public sealed record ProposeEntry(uint Shard, ReadOnlyMemory<byte> Entry, VersionVector Cut, ulong BaseFrame)
+sealed record ProposeEntry(uint Shard, ReadOnlyMemory<byte> Entry, VersionVector Cut, ulong BaseFrame)
     : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -190,7 +190,7 @@ public sealed record ProposeEntry(uint Shard, ReadOnlyMemory<byte> Entry, Versio
 /// <see cref="ClaimReply"/>.</summary>
 /// <param name="Atom">Its data address.</param>
 /// <param name="Ticket">Identifies the requester's write.</param>
-public sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
+sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -201,7 +201,7 @@ public sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 }
 
 /// <summary>Releases a lock. Answer: <see cref="ClaimReply"/>, whether it was still held.</summary>
-public sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
+sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -215,7 +215,7 @@ public sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 /// <param name="Shard">Number of the shard.</param>
 /// <param name="Cut">The snapshot's cut, normally that of a committed entry.</param>
 /// <param name="From">How many ops the requester has received.</param>
-public sealed record GetPast(uint Shard, VersionVector Cut, uint From) : HgRequest
+sealed record GetPast(uint Shard, VersionVector Cut, uint From) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// cut, and the local state matches what they signed. No member can need the earlier batches then.</summary>
 /// <remarks>Log compaction pauses while a member is absent. It stops at the last entry before resharding, because
 /// another chain branch may end the shard at an earlier entry, from which the new shards would start.</remarks>
-public sealed class PastKeeper(ShardReplica replica)
+sealed class PastKeeper(ShardReplica replica)
 {
     /// <summary>The depth in frames at which an entry is treated as permanent.</summary>
     public const ulong SettledFrames = BlobHolds.SettledFrames;

@@ -3,14 +3,14 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>Batches of <paramref name="Author"/> from <paramref name="From"/> on are to be asked of a peer.</summary>
-public readonly record struct Pull(Bytes32 Peer, Bytes32 Author, ulong From);
+readonly record struct Pull(Bytes32 Peer, Bytes32 Author, ulong From);
 
 /// <summary>A reader that waited for this replica to catch up: done, or no longer possible in time.</summary>
-public readonly record struct CatchUpOutcome(long Ticket, bool CaughtUp);
+readonly record struct CatchUpOutcome(long Ticket, bool CaughtUp);
 
 /// <summary>Anti-entropy for one shard: tracks the other replicas' versions and chooses what to pull from which. One
 /// pull is in flight at a time, and a failed peer is skipped for a while.</summary>
-public sealed class PullPlan
+sealed class PullPlan
 {
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>Limits of the protocol <c>/quilactors/hg/1</c>.</summary>
-public static class ReplicationLimits
+static class ReplicationLimits
 {
     public const string ProtocolId = "/quilactors/hg/1";
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Changeover;
 
 /// <summary>The resharding stage of a member. The numbers are part of the wire format.</summary>
-public enum ChangeoverStage : byte
+enum ChangeoverStage : byte
 {
     /// <summary>The old shards serve while they are copied to the new ones.</summary>
     Copying = 1,
@@ -23,7 +23,7 @@ public enum ChangeoverStage : byte
 /// <summary>The resharding cutover policy: decides when a member enters the next stage. The old and the new shards
 /// never have a majority at the same time, so any timing is safe. This one makes all members switch together with no
 /// write in flight, so that no request fails.</summary>
-public static class ChangeoverPace
+static class ChangeoverPace
 {
     /// <summary>How long to wait for a reachable member that is still copying.</summary>
     public static readonly TimeSpan CopyingMax = TimeSpan.FromMinutes(10);

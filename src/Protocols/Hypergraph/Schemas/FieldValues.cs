@@ -7,7 +7,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>Converts between C# values and RDF literals.</summary>
-public static class FieldValues
+static class FieldValues
 {
     const string Base64Binary = Xsd.Prefix + "base64Binary", HexBinary = Xsd.Prefix + "hexBinary";
     const string Day = "yyyy-MM-dd", Moment = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK";

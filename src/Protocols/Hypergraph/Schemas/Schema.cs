@@ -4,20 +4,20 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>A 1-based position in a source text.</summary>
-public readonly record struct TextPlace(long Line, long Column)
+readonly record struct TextPlace(long Line, long Column)
 {
     public override string ToString() => $"line {Line}, column {Column}";
 }
 
 /// <summary>A statement and where its terms are written. A literal has the place of its predicate.</summary>
-public sealed record PlacedQuad(Quad Quad, TextPlace Subject, TextPlace Predicate, TextPlace Object);
+sealed record PlacedQuad(Quad Quad, TextPlace Subject, TextPlace Predicate, TextPlace Object);
 
-public sealed record SchemaFault(TextPlace At, string Message)
+sealed record SchemaFault(TextPlace At, string Message)
 {
     public override string ToString() => $"{At}: {Message}";
 }
 
-public enum FieldKind
+enum FieldKind
 {
     Uint,
     Int,
@@ -34,7 +34,7 @@ public enum FieldKind
 
 /// <param name="Size">The size in bytes; for strings and byte arrays, the maximum.</param>
 /// <param name="Target">The referenced class.</param>
-public sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
+sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
 {
     /// <summary>The C# type of the field's values.</summary>
     public Type Held => (Kind, Size) switch
@@ -75,7 +75,7 @@ public sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
 /// <param name="Default">For a record that does not have it: a literal, or <c>rdf:nil</c> for no value. Null where
 /// each record must have it.</param>
 /// <param name="IsRole">A member of the hyperedge that its class is; its order is the role's number.</param>
-public sealed record SchemaField(
+sealed record SchemaField(
     Term Iri, FieldType Type, int Order, Term? Default, bool IsRole, bool IsIndexed, string Comment, TextPlace At)
 {
     /// <summary>The size in the body layout. Roles are stored outside the body.</summary>
@@ -85,11 +85,11 @@ public sealed record SchemaField(
 }
 
 /// <param name="Fields">By order.</param>
-public sealed record SchemaClass(Term Iri, IReadOnlyList<SchemaField> Fields, string Comment, TextPlace At)
+sealed record SchemaClass(Term Iri, IReadOnlyList<SchemaField> Fields, string Comment, TextPlace At)
 {
     public long Bytes => Fields.Sum(static one => (long)one.Bytes);
 }
 
 /// <summary>Classes whose records have fields of fixed types and sizes.</summary>
 /// <param name="Classes">By IRI.</param>
-public sealed record Schema(IReadOnlyList<SchemaClass> Classes);
+sealed record Schema(IReadOnlyList<SchemaClass> Classes);

@@ -4,11 +4,11 @@ using static QuilActors.Protocols.Hypergraph.Schemas.SchemaVocabulary;
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>A schema violation in one field of a record.</summary>
-public sealed record Misfit(Term Graph, Term Record, Term Field, string Message);
+sealed record Misfit(Term Graph, Term Record, Term Field, string Message);
 
 /// <summary>Validates data against a schema, graph by graph. A record is a subject whose type is a schema class; it may
 /// have extra properties. Only statements that use the schema's terms are kept in memory.</summary>
-public sealed class SchemaCheck(Schema schema)
+sealed class SchemaCheck(Schema schema)
 {
     readonly Dictionary<Term, SchemaClass> _classes = schema.Classes.ToDictionary(static one => one.Iri);
     readonly HashSet<Term> _fields = [.. schema.Classes.SelectMany(static one => one.Fields).Select(one => one.Iri)];

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>Generates C# records for <c>QuilActors.Client</c> from a schema.</summary>
-public static class SchemaCode
+static class SchemaCode
 {
     const int LineCharsMax = 116;
 

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>Compiles RDF statements into a schema. It continues after an error to report all at once, and suppresses
 /// follow-on errors.</summary>
-public sealed class SchemaCompiler
+sealed class SchemaCompiler
 {
     const int RolesMax = 64;
 

@@ -4,7 +4,7 @@ using static QuilActors.Protocols.Hypergraph.Schemas.SchemaVocabulary;
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>Checks backward compatibility: a newer schema may only add classes, and fields with defaults.</summary>
-public static class SchemaEvolution
+static class SchemaEvolution
 {
     /// <returns>Removals have positions in the older text, all other faults in the newer one.</returns>
     public static IEnumerable<(SchemaFault Fault, bool IsInOlder)> Faults(Schema older, Schema newer)

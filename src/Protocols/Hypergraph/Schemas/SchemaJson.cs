@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>A schema as JSON, with its layout. Its hash is SHA-256 of this without <c>schemaHash</c>, in the canonical
 /// form of RFC 8785.</summary>
-public static class SchemaJson
+static class SchemaJson
 {
     const int Version = 1;
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Os;
 
 /// <summary>Types, properties, roles and addresses of files in the hypergraph. <c>os:</c> names are canonical,
 /// <c>osx:</c> ones are this project's.</summary>
-public static class Vocabulary
+static class Vocabulary
 {
     public const string OsPrefix = "urn:quilactors:os#";
     public const string OsxPrefix = "urn:quilactors:os-ext#";

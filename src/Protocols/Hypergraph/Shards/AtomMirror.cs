@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>A read-only copy of the atoms of a shard that runs on another machine.</summary>
-public sealed class AtomMirror
+sealed class AtomMirror
 {
     public AtomMap Atoms { get; private set; } = AtomMap.Empty();
 

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Whether a shard references a blob. Across shards Held wins, and otherwise the largest value.
 /// </summary>
-public enum BlobStanding : byte
+enum BlobStanding : byte
 {
     /// <summary>No atom is known to have referenced it.</summary>
     Unknown,
@@ -28,7 +28,7 @@ public enum BlobStanding : byte
 /// <param name="state">The shard's state. Changes are applied to it before they are reported here.</param>
 /// <param name="rules">Maps atoms to their blobs.</param>
 /// <param name="isCommitted">Whether a chain commits the shard's entries; if not, there are no challenges.</param>
-public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommitted)
+sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommitted)
 {
     /// <summary>The number of frames after which a committed shard entry counts as permanent.</summary>
     internal const ulong SettledFrames = 4;

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>A cache of the Merkle trees of a shard's blobs, 32 bytes per 64 KiB. A tree does not depend on the blob's
 /// position, so each blob is read and hashed once.</summary>
-public sealed class BlobTrees
+sealed class BlobTrees
 {
     /// <summary>How many trees outside the layout are kept for a later cut.</summary>
     const int SpareMax = 4096;

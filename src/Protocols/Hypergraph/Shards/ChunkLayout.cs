@@ -6,11 +6,11 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <summary>Up to 64 consecutive chunks of a blob.</summary>
 /// <param name="Blob">Index of the blob.</param>
 /// <param name="Run">Which of its runs.</param>
-public readonly record struct ChunkRun(int Blob, uint Run);
+readonly record struct ChunkRun(int Blob, uint Run);
 
 /// <summary>A shard's content as a list of chunks: the blobs in order, each cut into 1,024-byte chunks, the last of a
 /// blob shorter. Storage proofs open chunks by their numbers in it.</summary>
-public sealed class ChunkLayout
+sealed class ChunkLayout
 {
     public const int ChunkBytes = 1024;
 

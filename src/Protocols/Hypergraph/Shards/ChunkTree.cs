@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The two-level Merkle tree of a shard's content at a cut: a tree over each blob's chunks, and one over the
 /// blob list. Its root is the ShardEntry's chunkRoot below chain level 6.</summary>
-public sealed class ChunkTree : IChunkTree
+sealed class ChunkTree : IChunkTree
 {
     readonly PrunedTree _list;
 

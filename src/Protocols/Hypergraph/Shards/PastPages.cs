@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// not affect it.</summary>
 /// <param name="past">The snapshot header, without ops.</param>
 /// <param name="atoms">The atoms at its cut.</param>
-public sealed class PastPages(ShardPast past, AtomMap atoms)
+sealed class PastPages(ShardPast past, AtomMap atoms)
 {
     readonly IEnumerator<Op> _ops = atoms.All().SelectMany(static atom => atom.Ops).GetEnumerator();
     bool? _hasMore;

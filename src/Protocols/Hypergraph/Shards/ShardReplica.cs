@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The result of validating a batch against a replica's logs.</summary>
-public enum BatchStanding
+enum BatchStanding
 {
     /// <summary>The author's next one: journal it, then apply it.</summary>
     Next,
@@ -26,7 +26,7 @@ public enum BatchStanding
 /// <summary>The pure core of a shard replica: a snapshot, each author's log since that snapshot, and the current CRDT
 /// state. It can reconstruct the state at any cut (version vector) in between. A batch is validated, journalled by the
 /// actor, then applied; recovery only applies.</summary>
-public sealed class ShardReplica
+sealed class ShardReplica
 {
     /// <summary>Cuts cached besides the snapshot: the committed one, pending proposals and a spare.</summary>
     const int CutsMax = 4;

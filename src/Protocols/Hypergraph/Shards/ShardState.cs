@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Hypergraph;
 ///
 /// Members in another shard are invisible until <see cref="SetForeign"/> reports them. <see cref="TryTakeWatch"/>
 /// returns the foreign atoms that this shard must watch.</summary>
-public sealed class ShardState
+sealed class ShardState
 {
     /// <summary>The capacity that an empty change queue may keep. After a start it has held all atoms.</summary>
     const int SpareMax = 4096;

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Os.Access;
 /// <param name="Action">Like <c>s3:GetObject</c>.</param>
 /// <param name="Resource">An ARN.</param>
 /// <param name="Values">Looks up a lower-case condition key; null if the request has no such value.</param>
-public sealed record AccessRequest(string? User, string Action, string Resource, Func<string, string?> Values)
+sealed record AccessRequest(string? User, string Action, string Resource, Func<string, string?> Values)
 {
     /// <summary>See <see cref="UserRow"/>.</summary>
     internal long PredecessorDeleted { get; init; }
@@ -23,7 +23,7 @@ public sealed record AccessRequest(string? User, string Action, string Resource,
 }
 
 /// <summary>An S3 bucket policy, which can also allow anonymous access.</summary>
-public sealed class BucketPolicy
+sealed class BucketPolicy
 {
     public const int BytesMax = 20 << 10;
 

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>An S3 POST policy: a signed document with an expiry and conditions on the form's fields. A field that it
 /// does not name is refused.</summary>
-public sealed class FormPolicy
+sealed class FormPolicy
 {
     readonly List<(string Field, string Value, bool IsPrefix)> _tests = [];
     Instant _expires;

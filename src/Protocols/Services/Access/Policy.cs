@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>The policy of a user, group or role. A Deny wins over an Allow, and the default is to deny. A document
 /// with an unsupported element is rejected, since ignoring a Condition would allow too much.</summary>
-public sealed class Policy
+sealed class Policy
 {
     public const int CharsMax = 10_240;
 

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>The owner of an active access key, with the secret and policies that a gateway
 /// needs.</summary>
-public sealed class Signer
+sealed class Signer
 {
     internal const string Find = "FindSigner";
 

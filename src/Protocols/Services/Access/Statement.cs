@@ -5,7 +5,7 @@ using QuilActors.Protocols.Services.Access;
 namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>A policy decision; Silent means that no statement applies. When combined, the highest value wins.</summary>
-public enum Ruling
+enum Ruling
 {
     Silent,
     Allow,

@@ -10,7 +10,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Services;
 
 /// <summary>The single AWS-style account of a network, with the service keys derived from the cluster key.</summary>
-public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
+sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
 {
     public const string Region = "us-east-1";
 

@@ -14,7 +14,7 @@ namespace QuilActors.Protocols.Os.Services;
 /// <param name="User">The user whose policies apply; <see cref="Root"/> may do everything.</param>
 /// <param name="Origin">Scheme and host under which the client knows the gateway.</param>
 /// <param name="Input">A JSON object.</param>
-public sealed record Call(string Service, string Action, string User, string Origin, byte[] Input)
+sealed record Call(string Service, string Action, string User, string Origin, byte[] Input)
 {
     public const string Root = "";
 
@@ -60,7 +60,7 @@ public sealed record Call(string Service, string Action, string User, string Ori
 }
 
 /// <summary>The response to a call: a JSON object, or an error code and message.</summary>
-public sealed record Answer(byte[] Output, string Code = "", string Message = "")
+sealed record Answer(byte[] Output, string Code = "", string Message = "")
 {
     public bool IsRefusal => Code.Length > 0;
 
@@ -95,7 +95,7 @@ public sealed record Answer(byte[] Output, string Code = "", string Message = ""
 
 /// <summary>A service error: it ends the call and rolls back its changes. Codes are those that the service's clients
 /// know. The constants here are shared, and the gateway maps them to each service's own codes.</summary>
-public sealed class Refusal(string code, string message)
+sealed class Refusal(string code, string message)
     : Exception(message.Length > CharsMax ? message[..CharsMax] + "..." : message)
 {
     public const string Unavailable = "ServiceUnavailable", Denied = "AccessDenied", Failed = "InternalFailure";
@@ -116,7 +116,7 @@ public sealed class Refusal(string code, string message)
 }
 
 /// <summary>Helpers for building JSON responses.</summary>
-public static class JsonOutput
+static class JsonOutput
 {
     public static JsonArray ToJson<T>(this IEnumerable<T> items, Func<T, JsonNode?> write)
         => new([.. items.Select(write)]);

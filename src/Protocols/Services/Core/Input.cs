@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Os.Services;
 
 /// <summary>A validating reader for a request's JSON object. An invalid field throws a <see cref="Refusal"/> that names
 /// it. Numbers and booleans may be strings, as in form-encoded requests.</summary>
-public readonly struct Input
+readonly struct Input
 {
     static readonly Input Empty = Parse([]);
 

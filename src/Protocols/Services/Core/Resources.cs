@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Os.Services;
 /// <summary>Mirrors queues, keys and other resources into the hypergraph: a vertex's body is the name, and one register
 /// holds the non-secret attributes as JSON. The service table is the source of truth. A transaction records its change
 /// in an outbox row, which stays until the shards have it.</summary>
-public static class Resources
+static class Resources
 {
     public const string Queue = Vocabulary.OsPrefix + "Queue", Key = Vocabulary.OsPrefix + "Key";
     public const string Schedule = Vocabulary.OsxPrefix + "Schedule", AccessKey = Vocabulary.OsxPrefix + "AccessKey";

@@ -105,7 +105,7 @@ sealed class KeyPair : IDisposable
 
 /// <summary>An LRU cache of parsed key pairs, since parsing takes longer than signing. One thread uses a pair at a
 /// time. Lookup is by key material, so every use must first be authorised by the service table.</summary>
-public sealed class KeyShelf
+sealed class KeyShelf
 {
     const int PairsMax = 64;
 

@@ -14,7 +14,7 @@ sealed record KeyMaterial(string Id, KeySpec Spec, string Usage, long Version, b
 /// <summary>Runs a KMS operation on the node that received it. The service table authorises it and supplies the key
 /// material. The cryptography runs here, so it does not delay the leader and no plaintext is sent between
 /// nodes.</summary>
-public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf shelf, Entropy entropy)
+sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf shelf, Entropy entropy)
 {
     public const int InputBytesMax = 256 << 10;
 

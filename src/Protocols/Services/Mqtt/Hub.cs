@@ -10,7 +10,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Mqtt;
 
 /// <summary>The outputs of a <see cref="Hub"/>.</summary>
-public interface IHubOutput
+interface IHubOutput
 {
     /// <summary>Answered once, later, by <see cref="Hub.OnAnswer"/>.</summary>
     void Ask(long ticket, Call call);
@@ -27,7 +27,7 @@ public interface IHubOutput
 /// messages are in the service table. Client commands go to its leader as one <see cref="Batch"/>, and one
 /// <see cref="Fetch"/> long-polls for deliveries. Call <see cref="Flush"/> after a batch of inputs.</summary>
 /// <param name="rootSecret">Returns the secret for a root access key id, otherwise null.</param>
-public sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entropy, IHubOutput output)
+sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entropy, IHubOutput output)
 {
     const int BatchOrdersMax = 2_048, BatchBytesMax = 1 << 20, OrderBytesMax = 32 << 20, ChecksMax = 128;
 

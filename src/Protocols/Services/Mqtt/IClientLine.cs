@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Os.Mqtt;
 
 /// <summary>A client's transport connection, as the hub uses it. No member blocks or throws.</summary>
-public interface IClientLine
+interface IClientLine
 {
     /// <summary>The gateway has verified the admin token, so no access key is required.</summary>
     bool IsAdmin { get; }

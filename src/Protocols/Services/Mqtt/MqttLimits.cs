@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Os.Mqtt;
 
 /// <summary>MQTT limits and timeouts; see docs/guides/services/mqtt.md.</summary>
-public static class MqttLimits
+static class MqttLimits
 {
     public const int PacketBytesMax = 1 << 20;
 

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-public enum PacketFault
+enum PacketFault
 {
     None,
     Malformed,
@@ -19,7 +19,7 @@ public enum PacketFault
 
 /// <summary>Frames a stream of MQTT packets. MQTTnet decodes a packet only once it is complete and within the size
 /// limit. Memory grows with the bytes received, not with the declared length.</summary>
-public sealed class PacketCodec
+sealed class PacketCodec
 {
     const int ConnectHeader = 0x10, PublishType = 3;
 

@@ -3,7 +3,7 @@ using System.Text;
 namespace QuilActors.Protocols.Os.Mqtt;
 
 /// <summary>Names of topics, and filters with <c>+</c> and <c>#</c>.</summary>
-public static class Topics
+static class Topics
 {
     internal const string Share = "$share/";
 

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Os.Schedules;
 /// <summary>A parsed schedule expression: <c>at(...)</c>, <c>rate(...)</c>, <c>cron(...)</c> with six fields, or five
 /// crontab fields. A time skipped by daylight saving fires at the transition; a repeated time fires on its first
 /// occurrence. Times are milliseconds since 1970.</summary>
-public sealed class Timetable
+sealed class Timetable
 {
     const int FirstYear = 1970, LastYear = 2199;
 

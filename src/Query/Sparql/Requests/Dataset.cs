@@ -5,7 +5,7 @@ namespace QuilActors.Storage.Sparql.Patterns;
 /// <summary>A request's RDF dataset, from FROM, FROM NAMED, USING or the protocol parameters.</summary>
 /// <param name="Default">Merged into its default graph.</param>
 /// <param name="Named">What GRAPH may name; null for all.</param>
-public sealed record Dataset(IReadOnlyList<Term> Default, IReadOnlyList<Term>? Named)
+sealed record Dataset(IReadOnlyList<Term> Default, IReadOnlyList<Term>? Named)
 {
     public static Dataset Whole { get; } = new([Term.DefaultGraph], null);
 

@@ -28,7 +28,7 @@ public sealed record QueryLimits
 /// <summary>Tracks a request's resource use and aborts it when a limit is exceeded.</summary>
 /// <param name="limits">Its limits.</param>
 /// <param name="end">Cancelled by the caller on timeout, or when the request is abandoned.</param>
-public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
+sealed class QueryBudget(QueryLimits limits, CancellationToken end)
 {
     /// <summary>The maximum length of a computed string.</summary>
     const int StringCharsMax = 1 << 20;

@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Sparql;
 /// <param name="budget">Also covers parsing.</param>
 /// <param name="now">The value of NOW().</param>
 /// <param name="random">For RAND() and the labels of new blank nodes.</param>
-public sealed class SparqlRequest(QueryBudget budget, Instant now, Random random)
+sealed class SparqlRequest(QueryBudget budget, Instant now, Random random)
 {
     public QueryBudget Budget => budget;
 

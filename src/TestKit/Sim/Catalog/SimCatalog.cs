@@ -7,7 +7,7 @@ using QuilActors.TestKit.Sim.OpenChain;
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>The built-in systems, workloads and checks. Tests derive from it to add their own.</summary>
-public class SimCatalog : ISimCatalog
+class SimCatalog : ISimCatalog
 {
     /// <summary>The shard bits of networks that have a workload.</summary>
     const int ShardBits = 2;

@@ -7,7 +7,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>The <c>coins</c> workload: nodes claim their earnings and pay each other.</summary>
-public sealed class CoinPayments
+sealed class CoinPayments
 {
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
 

@@ -8,7 +8,7 @@ namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>Black-box safety and liveness checks for a <see cref="HouseNetwork"/>, based on the nodes' events and
 /// replies.</summary>
-public sealed class HouseChecks
+sealed class HouseChecks
 {
     /// <summary>These checks treat a frame as final once a quorum has this many frames on top of it.</summary>
     const int FinalDepth = 4;

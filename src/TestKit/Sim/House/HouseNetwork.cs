@@ -67,7 +67,7 @@ public sealed class HouseNetwork
     }
 
     /// <summary>The genesis shared by all nodes.</summary>
-    public Genesis Genesis { get; private set; }
+    internal Genesis Genesis { get; private set; }
 
     /// <summary>Tells the checks that all members have lost the frames above this number.</summary>
     internal event Action<ulong>? Rewound;
@@ -86,7 +86,7 @@ public sealed class HouseNetwork
     internal ChainInvariants Invariants { get; }
 
     /// <summary>The nodes' identities, by index.</summary>
-    public IReadOnlyList<NodeIdentity> Identities => _identities;
+    internal IReadOnlyList<NodeIdentity> Identities => _identities;
 
     /// <summary>Adds nodes to an empty world, all of them members of one chain.</summary>
     public static HouseNetwork Build(World world, int nodes, HouseSettings? settings = null)
@@ -417,7 +417,7 @@ sealed class NodeRestarter : ReceiveActor
 
 /// <summary>A test's handle on the top-level actors of a simulated full node.</summary>
 /// <param name="Actors">The actors of the node's current process.</param>
-public sealed record HouseView(NodeActors Actors)
+sealed record HouseView(NodeActors Actors)
 {
     internal AdminFeed? Feed { get; init; }
 

@@ -16,7 +16,7 @@ namespace QuilActors.TestKit.Sim.House;
 public sealed record HouseSettings
 {
     /// <summary>The default profile: 30 s slots (three times the mainnet's) and simulated VDF proofs.</summary>
-    public static ConsensusProfile Profile { get; } = ConsensusProfile.Devnet with
+    internal static ConsensusProfile Profile { get; } = ConsensusProfile.Devnet with
     {
         Name = "sim",
         VdfProfile = VdfProfile.Test256.Name,
@@ -30,7 +30,7 @@ public sealed record HouseSettings
     };
 
     /// <summary>The same profile with real VDF proofs, at a difficulty low enough for tests.</summary>
-    public static ConsensusProfile RealProfile { get; } = Profile with
+    internal static ConsensusProfile RealProfile { get; } = Profile with
     {
         Name = "sim-real",
         MasterDifficulty = 48,
@@ -57,7 +57,7 @@ public sealed record HouseSettings
     };
 
     /// <summary>Constants of the chain.</summary>
-    public ConsensusProfile Chain { get; init; } = Profile;
+    internal ConsensusProfile Chain { get; init; } = Profile;
 
     /// <summary>Whether signatures and VDF proofs are real or simulated.</summary>
     public CryptoMode Crypto { get; init; }
@@ -130,7 +130,7 @@ public sealed record HouseSettings
     public int ShardBits { get; init; }
 
     /// <summary>How much chain history nodes retain.</summary>
-    public KeepRule Keep { get; init; } = KeepRule.All;
+    internal KeepRule Keep { get; init; } = KeepRule.All;
 
     internal int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
 
@@ -141,7 +141,7 @@ public sealed record HouseSettings
     internal int TableSlackBytes { get; init; } = TableLog.DefaultSlackBytes;
 
     /// <summary>Null for nodes without a mix. With one, each node dials all others.</summary>
-    public MixSettings? Mix { get; init; }
+    internal MixSettings? Mix { get; init; }
 
     /// <summary>The gossip router's heartbeat interval.</summary>
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromSeconds(10);

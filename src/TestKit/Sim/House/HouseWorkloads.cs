@@ -6,7 +6,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>The <c>files</c> workload: clients that store objects in a <see cref="HouseNetwork"/>.</summary>
-public sealed class HouseWorkloads
+sealed class HouseWorkloads
 {
     const string Bucket = "sim";
 

@@ -9,7 +9,7 @@ namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>Membership churn, the <c>members</c> workload: nodes repeatedly join, pause and leave. The last node starts
 /// as a non-member.</summary>
-public sealed class MemberTides
+sealed class MemberTides
 {
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
 

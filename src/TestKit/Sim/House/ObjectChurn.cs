@@ -9,7 +9,7 @@ namespace QuilActors.TestKit.Sim.House;
 /// <summary>The <c>churn</c> workload: clients put, overwrite and delete a few keys through all nodes, and abandon some
 /// uploads. It models each key's allowed values: the last acknowledged write, or any concurrent or unacknowledged
 /// one.</summary>
-public sealed class ObjectChurn
+sealed class ObjectChurn
 {
     const string Bucket = "churn";
 

@@ -8,7 +8,7 @@ namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>Resharding churn, the <c>shards</c> workload: repeatedly splits and merges the shards, even during
 /// faults.</summary>
-public sealed class ShardTides
+sealed class ShardTides
 {
     /// <summary>More would only cost time.</summary>
     const uint ShardsMax = 8;

@@ -2,7 +2,7 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Runs a scenario with many seeds, each in an isolated single-threaded world. A sample is run twice to check
 /// determinism; if the trace hashes differ, two more runs locate the divergence.</summary>
-public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
+sealed class Campaign(Scenario scenario, ISimCatalog catalog)
 {
     internal const int StackBytes = 16 << 20;
 
@@ -122,7 +122,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
 /// <param name="Runs">By seed.</param>
 /// <param name="Doubled">Seeds run twice.</param>
 /// <param name="NeverHit">What should have happened at least once and did not.</param>
-public sealed record CampaignResult(IReadOnlyList<RunResult> Runs, int Doubled, IReadOnlyList<string> NeverHit)
+sealed record CampaignResult(IReadOnlyList<RunResult> Runs, int Doubled, IReadOnlyList<string> NeverHit)
 {
     /// <summary>The exit code of the first failed run, or that of missed coverage, or 0.</summary>
     public int ExitCode => Runs.Select(run => run.ExitCode).FirstOrDefault(code => code != 0)

@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>The registry of systems, workloads and checks that a scenario can name.</summary>
-public interface ISimCatalog
+interface ISimCatalog
 {
     /// <summary>The builders of the systems under test.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun>> Systems { get; }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Stripes;
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>A run as a scenario file describes it: what is simulated, what goes wrong, and what must hold.</summary>
-public sealed record Scenario
+sealed record Scenario
 {
     /// <summary>The seed of all randomness.</summary>
     public ulong Seed { get; init; } = 1;
@@ -118,7 +118,7 @@ public enum CryptoMode
 }
 
 /// <summary>How quickly a chain makes frames.</summary>
-public enum Pace
+enum Pace
 {
     /// <summary>One frame per 30 seconds, which makes large and long runs cheap.</summary>
     Slow,
@@ -132,10 +132,10 @@ public enum Pace
 /// <param name="PerSecond">How often, on average, in the whole world.</param>
 /// <param name="Bytes">How large.</param>
 /// <param name="Count">How many times at most; null: as long as the run goes on.</param>
-public sealed record WorkloadSettings(string Kind, double PerSecond, int Bytes, int? Count = null);
+sealed record WorkloadSettings(string Kind, double PerSecond, int Bytes, int? Count = null);
 
 /// <summary>Rates of random faults, per second across all nodes.</summary>
-public sealed record FaultRates
+sealed record FaultRates
 {
     /// <summary>Crashes with a restart.</summary>
     public double Crash { get; init; }

@@ -8,7 +8,7 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Reads the scenario language: HOCON below <c>sim</c>. An unknown key or name is an error with file, line and
 /// suggestion; so is an action on a node that is not there.</summary>
-public sealed partial class ScenarioReader
+sealed partial class ScenarioReader
 {
     /// <summary>Once in four months, which keeps random intervals from overflowing.</summary>
     const double RateMin = 1e-7;

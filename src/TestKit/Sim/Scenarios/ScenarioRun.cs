@@ -2,7 +2,7 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>One run of a scenario with one seed: a safety phase with faults, then healing and a liveness
 /// phase.</summary>
-public sealed class ScenarioRun : IDisposable
+sealed class ScenarioRun : IDisposable
 {
     readonly ISimCatalog _catalog;
     readonly Dictionary<Type, object> _parts = [];
@@ -141,7 +141,7 @@ public sealed class ScenarioRun : IDisposable
 /// <param name="Actions">Its faults.</param>
 /// <param name="Hits">What happened at least once.</param>
 /// <param name="FaultPoints">Fault points with how often they fired.</param>
-public sealed record RunResult(
+sealed record RunResult(
     ulong Seed, SimFailureException? Failure, ulong Hash, IReadOnlyList<ulong> Hashes, long Events, long Records,
     TimeSpan Time, IReadOnlyList<FaultAction> Actions, IReadOnlyCollection<string> Hits,
     IReadOnlyDictionary<string, int> FaultPoints)

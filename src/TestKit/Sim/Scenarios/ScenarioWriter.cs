@@ -4,7 +4,7 @@ using System.Text;
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Writes a scenario in the language that <see cref="ScenarioReader"/> reads.</summary>
-public static class ScenarioWriter
+static class ScenarioWriter
 {
     /// <summary>The text of a scenario.</summary>
     public static string Write(Scenario scenario)

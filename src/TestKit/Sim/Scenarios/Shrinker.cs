@@ -4,7 +4,7 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Minimises a failing scenario: fewer faults (ddmin) and nodes, less load and time, and FIFO scheduling. A
 /// candidate must break the same invariant; all random streams keep their seeds.</summary>
-public sealed class Shrinker
+sealed class Shrinker
 {
     readonly ISimCatalog _catalog;
     readonly string? _invariant;

@@ -5,7 +5,7 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Compares two runs in lockstep, record by record. Non-deterministic runs diverge at a different point each
 /// time, so an earlier divergence cannot be replayed.</summary>
-public static class SideBySide
+static class SideBySide
 {
     const int RecordsAhead = 4_096;
     const int RecordsBefore = 8;
@@ -77,7 +77,7 @@ public static class SideBySide
 /// <param name="Before">The last records that both have, oldest first.</param>
 /// <param name="One">What comes next in one run; null if it ended.</param>
 /// <param name="Other">What comes next in the other; null if it ended.</param>
-public sealed record Parting(IReadOnlyList<TraceRecord> Before, TraceRecord? One, TraceRecord? Other)
+sealed record Parting(IReadOnlyList<TraceRecord> Before, TraceRecord? One, TraceRecord? Other)
 {
     /// <summary>A line for each record.</summary>
     public override string ToString()

@@ -38,7 +38,7 @@ public sealed class IdentityActorTests
     [Theory]
     [InlineData(KeyStanding.Succeeded)]
     [InlineData(KeyStanding.Vetoed)]
-    public void A_recovery_key_names_a_successor_after_the_timelock_unless_the_owner_vetoes(KeyStanding end)
+    void A_recovery_key_names_a_successor_after_the_timelock_unless_the_owner_vetoes(KeyStanding end)
     {
         using var world = new ChainWorld(2, orderDelay: 2, change: profile => profile with { TimelockFrames = 40 });
         var (owner, finder) = Start(world);

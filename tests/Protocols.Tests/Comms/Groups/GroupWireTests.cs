@@ -69,7 +69,7 @@ public sealed class GroupWireTests
     [Theory]
     [InlineData(GroupPolicy.Admin)]
     [InlineData(GroupPolicy.Majority)]
-    public void No_damaged_letter_throws_or_spoils_the_disk_and_a_refused_one_changes_nothing(GroupPolicy policy)
+    void No_damaged_letter_throws_or_spoils_the_disk_and_a_refused_one_changes_nothing(GroupPolicy policy)
     {
         var circle = new Circle(3);
         var tries = Tier.Count(fast: 1, all: 3, soak: 100);

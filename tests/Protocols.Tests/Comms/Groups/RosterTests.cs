@@ -90,7 +90,7 @@ public sealed class RosterTests
     [Theory]
     [InlineData(GroupPolicy.Admin)]
     [InlineData(GroupPolicy.Majority)]
-    public void One_member_cannot_remove_another_by_its_own_signature(GroupPolicy policy)
+    void One_member_cannot_remove_another_by_its_own_signature(GroupPolicy policy)
     {
         var circle = Circle.Settled(3, policy);
         var change = new Change(circle[0].Keys.Record, 2);

@@ -39,7 +39,7 @@ public sealed class SuccessionsTests
     [InlineData(720, null)]
     [InlineData(721, CommsError.PcasExpired)]
     [InlineData(1441, CommsError.PcasMismatch)]
-    public void A_reveal_counts_from_12_to_720_frames_behind_its_commit(ulong later, CommsError? expected)
+    void A_reveal_counts_from_12_to_720_frames_behind_its_commit(ulong later, CommsError? expected)
     {
         Assert.Null(At(5, Signed.Commit()));
         Assert.Equal(expected, At(5 + later, Signed));
@@ -77,7 +77,7 @@ public sealed class SuccessionsTests
     [Theory]
     [InlineData(119, null)]
     [InlineData(120, CommsError.PcasExpired)]
-    public void The_old_key_alone_can_veto_until_the_timelock_ends(ulong frame, CommsError? expected)
+    void The_old_key_alone_can_veto_until_the_timelock_ends(ulong frame, CommsError? expected)
     {
         At(1, Stolen.Commit());
         At(20, Stolen);

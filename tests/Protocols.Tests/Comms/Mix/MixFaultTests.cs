@@ -9,7 +9,7 @@ public sealed class MixFaultTests
 {
     readonly MixNetwork _net = new();
 
-    public static TheoryData<LetterKind> Steps => new(
+    public static TheoryData Steps => new TheoryData<LetterKind>(
         LetterKind.Ticket, LetterKind.Roster, LetterKind.Commitment, LetterKind.Deal, LetterKind.Coin,
         LetterKind.Sketch, LetterKind.Mask, LetterKind.Input, LetterKind.Voucher, LetterKind.Echo, LetterKind.Layer);
 
@@ -54,7 +54,7 @@ public sealed class MixFaultTests
     [Theory]
     [InlineData(2, MixAbort.WrongShares, new int[0])]
     [InlineData(4, null, new[] { 1, 7 })]
-    public void Under_three_dealers_eleven_detect_two_liars_and_thirteen_name_them(
+    void Under_three_dealers_eleven_detect_two_liars_and_thirteen_name_them(
         int redundancy, MixAbort? abort, int[] named)
     {
         var net = new MixNetwork(rules: MixNetwork.Small with { Dealers = 3, Redundancy = redundancy });
@@ -93,7 +93,7 @@ public sealed class MixFaultTests
 
     [Theory]
     [MemberData(nameof(Steps))]
-    public void A_leader_and_dealer_that_dies_in_any_step_costs_one_batch_at_most_and_no_box(LetterKind kind)
+    void A_leader_and_dealer_that_dies_in_any_step_costs_one_batch_at_most_and_no_box(LetterKind kind)
     {
         _net.Line = (from, to, letter) =>
         {
@@ -114,7 +114,7 @@ public sealed class MixFaultTests
 
     [Theory]
     [MemberData(nameof(Steps))]
-    public void Whatever_one_member_signs_no_other_is_blamed_and_no_box_is_changed(LetterKind kind)
+    void Whatever_one_member_signs_no_other_is_blamed_and_no_box_is_changed(LetterKind kind)
     {
         Func<byte[], byte[]>[] changes = [Nudge, _ => [], body => [.. body.Select(_ => (byte)0xff)]];
         foreach (var (seed, change) in changes.Concat(changes).Index())
@@ -167,7 +167,7 @@ public sealed class MixFaultTests
     [InlineData(3, LetterKind.Mask, null, MixOffence.WrongShare)]
     [InlineData(1, LetterKind.Commitment, 4, MixOffence.Equivocation)]
     [InlineData(1, LetterKind.Deal, null, MixOffence.BadDealing)]
-    public void A_lie_before_the_layers_is_named_by_all(int liar, LetterKind kind, int? victim, MixOffence offence)
+    void A_lie_before_the_layers_is_named_by_all(int liar, LetterKind kind, int? victim, MixOffence offence)
     {
         _net.Lie(liar, kind, Nudge, victim);
         Assert.All(_net.Run().Without(liar), node => Assert.Equal([(liar, offence)], node.Blames));
@@ -206,7 +206,7 @@ public sealed class MixFaultTests
     [InlineData(6, LetterKind.Sketch)]
     [InlineData(8, LetterKind.Sketch)]
     [InlineData(8, LetterKind.Mask)]
-    public void A_mixer_that_delays_its_messages_to_some_shuts_no_sender_out(int members, LetterKind first)
+    void A_mixer_that_delays_its_messages_to_some_shuts_no_sender_out(int members, LetterKind first)
     {
         var net = new MixNetwork(members: members);
         var (slow, victims) = (net.Epoch.Committee[0], net.Epoch.Committee.TakeLast(3));

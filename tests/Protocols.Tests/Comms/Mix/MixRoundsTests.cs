@@ -113,7 +113,7 @@ public sealed class MixRoundsTests
     [InlineData(7, MemberState.Evicted, 7)]
     [InlineData(5, MemberState.Left, 5)]
     [InlineData(5, MemberState.Kicked, 5)]
-    public void Who_is_away_keeps_a_seat_that_nobody_else_can_take(int active, MemberState other, int members)
+    void Who_is_away_keeps_a_seat_that_nobody_else_can_take(int active, MemberState other, int members)
         => Assert.Equal(members, MixEpoch.MembersOf(
             MixNetwork.Small, [Member(other), .. Enumerable.Repeat(MemberState.Active, active).Select(Member)]).Count);
 

@@ -82,7 +82,7 @@ public sealed class RatchetTests
     [InlineData(5, 7, null)]
     [InlineData(6, 0, CommsError.BadHeader)]
     [InlineData(1, 8, CommsError.BadHeader)]
-    public void A_skipped_key_lasts_five_turns_and_a_week(int turns, int days, CommsError? error)
+    void A_skipped_key_lasts_five_turns_and_a_week(int turns, int days, CommsError? error)
     {
         var late = Send(_a);
         for (var turn = 0; turn < turns; turn++)

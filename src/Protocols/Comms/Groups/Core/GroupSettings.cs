@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>Who adds and removes members. Anyone may leave.</summary>
-public enum GroupPolicy : byte
+enum GroupPolicy : byte
 {
     /// <summary>The member that has been there longest.</summary>
     Admin,
@@ -11,7 +11,7 @@ public enum GroupPolicy : byte
 }
 
 /// <summary>Timeouts and limits of a node's groups. They may differ between members.</summary>
-public sealed record GroupSettings
+sealed record GroupSettings
 {
     /// <summary>The protocol's limit on the group size.</summary>
     public const int MembersLimit = 128;

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
 /// <summary>Single-use signing nonces. A second signature with them reveals the share.</summary>
-public sealed record FrostNonces(Scalar Hiding, Scalar Binding)
+sealed record FrostNonces(Scalar Hiding, Scalar Binding)
 {
     public static FrostNonces Draw(Scalar share, Entropy entropy)
     {
@@ -16,7 +16,7 @@ public sealed record FrostNonces(Scalar Hiding, Scalar Binding)
     public FrostCommitment Commit(ushort signer) => new(signer, Point.Of(Hiding), Point.Of(Binding));
 }
 
-public sealed record FrostCommitment(ushort Signer, Point Hiding, Point Binding)
+sealed record FrostCommitment(ushort Signer, Point Hiding, Point Binding)
 {
     internal static FrostCommitment Read(ref CanonicalReader reader)
     {
@@ -35,7 +35,7 @@ public sealed record FrostCommitment(ushort Signer, Point Hiding, Point Binding)
 }
 
 /// <summary>One signature of FROST(ristretto255, SHA-512), RFC 9591, once its signers have committed.</summary>
-public sealed class Frost
+sealed class Frost
 {
     readonly SortedDictionary<ushort, (Scalar Factor, Point Nonce)> _signers = [];
     readonly Point _nonce;

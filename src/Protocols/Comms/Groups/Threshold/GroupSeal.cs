@@ -5,12 +5,12 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
 /// <summary>A member's decryption share for one box, with a Chaum-Pedersen proof of correctness.</summary>
-public sealed record OpeningPart(ushort Member, Point Value, Scalar Challenge, Scalar Response);
+sealed record OpeningPart(ushort Member, Point Value, Scalar Challenge, Scalar Response);
 
 /// <summary>Threshold encryption: anyone can encrypt to a group's key, and a threshold of members can
 /// decrypt.</summary>
 [Experimental(Experiments.Diagnostic)]
-public static class GroupSeal
+static class GroupSeal
 {
     /// <summary>The ephemeral point, the proof of knowledge of its secret, and the tag.</summary>
     public const int OverheadBytes = HeadBytes + Aead.TagBytes;

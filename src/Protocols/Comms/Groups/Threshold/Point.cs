@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
 /// <summary>A valid element of ristretto255; the default value is the identity.</summary>
-public readonly record struct Point
+readonly record struct Point
 {
     readonly Bytes32 _value;
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
 /// <summary>Shamir's sharing: the secret is the value at 0, a member's share the value at its index.</summary>
-public sealed class Polynomial(IReadOnlyList<Scalar> coefficients)
+sealed class Polynomial(IReadOnlyList<Scalar> coefficients)
 {
     /// <param name="threshold">The number of shares needed to recover the secret.</param>
     public static Polynomial Draw(Scalar secret, int threshold, Entropy entropy)
@@ -32,7 +32,7 @@ public sealed class Polynomial(IReadOnlyList<Scalar> coefficients)
 }
 
 /// <summary>Feldman's commitment to a <see cref="Polynomial"/>, by which each share can be checked.</summary>
-public sealed class PublicPolynomial(IReadOnlyList<Point> coefficients)
+sealed class PublicPolynomial(IReadOnlyList<Point> coefficients)
 {
     readonly IReadOnlyList<Point> _coefficients = coefficients;
 

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
 /// <summary>A number modulo the order of ristretto255. Most are secret, so none is shown.</summary>
-public readonly record struct Scalar
+readonly record struct Scalar
 {
     readonly Bytes32 _value;
 
