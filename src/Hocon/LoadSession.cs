@@ -1,11 +1,12 @@
 using System.Text;
-using System.Text.Unicode;
 
 namespace QuilActors.Hocon;
 
 /// <summary>One load: reads, decodes and parses its files and texts, and counts them against the limits.</summary>
 sealed class LoadSession(HoconOptions options)
 {
+    static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+
     int _files;
     long _bytes;
 
@@ -130,25 +131,16 @@ sealed class LoadSession(HoconOptions options)
 
     static string Decode(byte[] bytes, string source)
     {
-        if (Utf16(bytes) is { } marked)
-            return marked;
-        var text = new char[bytes.Length];
-        Utf8.ToUtf16(bytes, text, out var read, out var written, replaceInvalidSequences: false);
-        ReadOnlySpan<char> good = text.AsSpan(0, written);
-        if (read == bytes.Length)
-            return new string(good);
-        good = LineEnds.Of(new string(good));
-        var line = good.Count('\n') + 1;
-        var column = written - good.LastIndexOf('\n');
-        throw new HoconException(
-            new Origin(source, line, column), $"the byte 0x{bytes[read]:X2} here is not UTF-8; save the file as UTF-8");
+        try
+        {
+            using var reader = new StreamReader(new MemoryStream(bytes), Strict);
+            return reader.ReadToEnd();
+        }
+        catch (DecoderFallbackException e)
+        {
+            var good = LineEnds.Of(Encoding.UTF8.GetString(bytes).Split('\ufffd')[0]);
+            throw new HoconException(new Origin(source, good.Count('\n') + 1, good.Length - good.LastIndexOf('\n')),
+                $"the byte 0x{e.BytesUnknown![0]:X2} here is not UTF-8; save the file as UTF-8");
+        }
     }
-
-    // Null where the file does not begin with a byte order mark of UTF-16, as Windows writes it.
-    static string? Utf16(ReadOnlySpan<byte> bytes) => bytes switch
-    {
-        [0xff, 0xfe, ..] => Encoding.Unicode.GetString(bytes),
-        [0xfe, 0xff, ..] => Encoding.BigEndianUnicode.GetString(bytes),
-        _ => null,
-    };
 }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Cli.Accounts;
 
 /// <summary>Reads a recovery phrase from a file, a pipe or the terminal, where it is not echoed.</summary>
@@ -45,8 +47,7 @@ static class PhraseInput
                 "give the path of a text file with the words, or omit the option to type them");
         }
         // The words are ASCII, so bytes of a legacy code page can only be separators.
-        using var reader = new StreamReader(new MemoryStream(await NamedFile.ReadAsync(file, BytesMax, cancel)));
-        return await reader.ReadToEndAsync(cancel);
+        return TextFile.Read(await NamedFile.ReadAsync(file, BytesMax, cancel));
     }
 
     static string Prompt(CliContext context)

@@ -63,10 +63,9 @@ static partial class RecoveryPhrase
     /// have been written in columns.</summary>
     public static string[] Split(string text)
     {
-        // UTF-16 without a byte order mark leaves zeros. Documents add invisible characters and ligatures, and
-        // East Asian keyboards type wide letters.
+        // Documents add invisible characters and ligatures, and East Asian keyboards type wide letters.
         var visible = string.Concat(text
-            .Where(static letter => letter != '\0' && char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
+            .Where(static letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
             .Select(static letter => letter is >= '\uFB00' and <= '\uFB04'
                 ? "ff fi fl ffi ffl".Split(' ')[letter - '\uFB00']
                 : $"{char.ToLowerInvariant(letter is > '\uFF00' and < '\uFF5F' ? (char)(letter - 0xFEE0) : letter)}"));

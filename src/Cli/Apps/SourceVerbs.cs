@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Apps;
 
@@ -111,9 +112,7 @@ static class SourceVerbs
         foreach (var file in files)
         {
             var path = NamedFile.Require(file, "name a file with lines such as NAME=value");
-            using var reader = new StreamReader(
-                new MemoryStream(await NamedFile.ReadAsync(path, EnvFileBytesMax, cancel)));
-            var text = await reader.ReadToEndAsync(cancel);
+            var text = TextFile.Read(await NamedFile.ReadAsync(path, EnvFileBytesMax, cancel));
             new EnvFile(new(report), report) { IsExact = !isForCompose }
                 .Read(text.ReplaceLineEndings("\n"), new(file, "."), FromShell, values);
         }

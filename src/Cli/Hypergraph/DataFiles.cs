@@ -1,13 +1,13 @@
-using System.Text;
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Hypergraph;
 
 /// <summary>Reads CSV, JSON and property graph files, and defines the options that map them to RDF.</summary>
 sealed class DataFiles(CliContext context)
 {
-    const int SampleBytes = 64 << 10;
+    const int SampleChars = 64 << 10;
     const int NamesShown = 50;
 
     /// <summary>The columns of all files read so far.</summary>
@@ -107,11 +107,8 @@ sealed class DataFiles(CliContext context)
 
     static bool IsJsonLd(Stream bytes, LoadReport report)
     {
-        var sample = new byte[SampleBytes];
-        var read = bytes.ReadAtLeast(sample, SampleBytes, throwOnEndOfStream: false);
+        var text = TextFile.ReadStart(bytes, SampleChars);
         bytes.Position = 0;
-        // Dropping zero bytes makes the search work for UTF-16 too.
-        var text = Encoding.Latin1.GetString(sample, 0, read).Replace("\0", "", StringComparison.Ordinal);
         var keyword = ((string[])["\"@context\"", "\"@graph\"", "\"@id\""])
             .FirstOrDefault(word => text.Contains(word, StringComparison.Ordinal));
         if (keyword is not null)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Key;
 
@@ -57,8 +58,7 @@ sealed class BackupFile(CliContext context)
     {
         var path = NamedFile.Require(PathOf(parsed), Remedy);
         var bytes = new FileInfo(path).Length > BytesMax ? [] : await NamedFile.ReadAsync(path, BytesMax, cancel);
-        using var text = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
-        if (!IdentityBackup.TryParse(await text.ReadToEndAsync(cancel), out var backup, out var fault))
+        if (!IdentityBackup.TryParse(TextFile.Read(bytes), out var backup, out var fault))
             throw new CliException(ExitCode.Integrity, "BadBackup", $"{path} is not a usable backup: {fault}", Remedy);
         return new Passphrase(ReadPassphrase(parsed, isNew: false)).Open(backup.Open)
             ?? throw new CliException(ExitCode.Denied, "WrongPassphrase", $"the passphrase does not open {path}",

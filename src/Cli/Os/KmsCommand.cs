@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Os;
 
@@ -69,8 +70,7 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
     static async Task<string> Base64Async(ServiceRun run, string file)
     {
         var bytes = await run.ReadAsync(file, CipherBytesMax);
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        var text = await reader.ReadToEndAsync();
+        var text = TextFile.Read(bytes);
         return Convert.ToBase64String(Base64.IsValid(text) ? Convert.FromBase64String(text) : bytes);
     }
 

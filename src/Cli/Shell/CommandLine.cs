@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shell;
 
@@ -62,11 +63,10 @@ static class CommandLine
     {
         try
         {
-            using var reader = new StreamReader(path);
-            var text = new char[FileCharsMax + 1];
-            var length = reader.ReadBlock(text);
-            return length > FileCharsMax ? throw Unreadable(path, "it is too large")
-                : [.. new string(text, 0, length).Split(['\r', '\n'], StringSplitOptions.TrimEntries)
+            using var file = File.OpenRead(path);
+            var text = TextFile.ReadStart(file, FileCharsMax + 1);
+            return text.Length > FileCharsMax ? throw Unreadable(path, "it is too large")
+                : [.. text.Split(['\r', '\n'], StringSplitOptions.TrimEntries)
                     .Where(static line => line is [not '#', ..]).SelectMany(CommandLineParser.SplitCommandLine)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)

@@ -3,6 +3,7 @@ using QuilActors.Crypto.Net;
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shell;
 
@@ -57,11 +58,7 @@ static class MarketSource
             using var response = await http.GetAsync(url, cancel);
             if ((int)response.StatusCode / 100 != 3 || response.Headers.Location is not { } next
                 || redirects == RedirectsMax)
-            {
-                using var reader = new StreamReader(
-                    await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync(cancel));
-                return await reader.ReadToEndAsync(cancel);
-            }
+                return TextFile.Read(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancel));
             var target = new Uri(url, next);
             url = target.Scheme == Uri.UriSchemeHttps
                 || (url.IsLoopback && target is { Scheme: "http", IsLoopback: true })

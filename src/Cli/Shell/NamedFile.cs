@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shell;
 
@@ -27,15 +28,12 @@ static class NamedFile
             ? path
             : Require(path, hint);
 
-    /// <summary>Reads a file as UTF-8, unless a byte order mark names another encoding.</summary>
+    /// <summary>The text of a file; <c>-</c> is standard input.</summary>
     public static async Task<string> ReadTextAsync(string file, int bytesMax, CancellationToken cancel)
     {
-        using var reader = new StreamReader(
-            new MemoryStream(await ReadAsync(file, bytesMax, cancel)),
-            new UTF8Encoding(false, throwOnInvalidBytes: true));
         try
         {
-            return await reader.ReadToEndAsync(cancel);
+            return TextFile.Read(await ReadAsync(file, bytesMax, cancel), isStrict: true);
         }
         catch (DecoderFallbackException)
         {

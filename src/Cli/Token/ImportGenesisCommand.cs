@@ -1,4 +1,6 @@
+using System.Text;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Token;
 
@@ -17,7 +19,7 @@ static class ImportGenesisCommand
         return Verb.Plain("import-genesis", "Check and total pre-genesis balances", async (parsed, cancel) =>
         {
             var path = NamedFile.Require(parsed.GetValue(file)!, Hint);
-            var json = await NamedFile.ReadAsync(path, BytesMax, cancel);
+            var json = Encoding.UTF8.GetBytes(TextFile.Read(await NamedFile.ReadAsync(path, BytesMax, cancel)));
             if (MainnetGenesis.TryRead(json) is { } genesis)
             {
                 context.Printer(parsed).One(genesis, TokenJson.Default.MainnetGenesis,

@@ -1,7 +1,7 @@
-using System.Text;
 using QuilActors.Actors;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;
@@ -164,6 +164,6 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         "quil_" + identity.PublicKey.ToString()[..SchemaDigits]);
 
     static string? PasswordOf(PostgresSettings to) => to.PasswordFile is { } file
-        ? Encoding.UTF8.GetString(SecretFile.Read(file)).TrimStart('\ufeff').Split('\n')[0].TrimEnd('\r')
+        ? TextFile.Read(SecretFile.Read(file)).Split('\n')[0].TrimEnd('\r')
         : null;
 }

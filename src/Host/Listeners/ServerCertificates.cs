@@ -8,6 +8,7 @@ using QuilActors.Gateways.Certificates;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Listeners;
 
@@ -127,11 +128,7 @@ sealed class ServerCertificates
         return [.. files.Where(File.Exists).SelectMany(static file => SHA256.HashData(File.ReadAllBytes(file!)))];
     }
 
-    static string TextOf(string file)
-    {
-        using var reader = new StreamReader(new MemoryStream(KeyLock.Current.Read(file)));
-        return reader.ReadToEnd();
-    }
+    static string TextOf(string file) => TextFile.Read(KeyLock.Current.Read(file));
 
     static Loaded Certify(NodeSettings node, string keys)
     {

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Setup;
 
@@ -15,9 +16,8 @@ static class MarketSetup
             throw new SetupException($"{path} does not exist", Remedy);
         try
         {
-            using var reader = new StreamReader(path);
-            var text = new char[MarketFile.BytesMax + 1];
-            return Parse(new string(text, 0, reader.ReadBlock(text)), path);
+            using var file = File.OpenRead(path);
+            return Parse(TextFile.ReadStart(file, MarketFile.BytesMax + 1), path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -56,16 +56,13 @@ sealed class GenesisBalances
     public Bytes32 LedgerRoot => Coin.RootOf(Items.Select(static item => item.ToCoin()));
 
     /// <summary>Reads a whole file, or nothing.</summary>
-    /// <param name="json">UTF-8, with or without a byte order mark.</param>
+    /// <param name="json">The text as UTF-8.</param>
     /// <param name="balances">Null when there is a fault.</param>
     /// <param name="fault">Line, field and what is wrong with it.</param>
     public static bool TryRead(
         ReadOnlySpan<byte> json, [NotNullWhen(true)] out GenesisBalances? balances,
         [NotNullWhen(false)] out string? fault)
     {
-        ReadOnlySpan<byte> mark = [0xEF, 0xBB, 0xBF];
-        if (json.StartsWith(mark))
-            json = json[mark.Length..];
         balances = null;
         try
         {

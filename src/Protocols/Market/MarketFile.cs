@@ -62,11 +62,11 @@ sealed record MarketFile(Genesis Genesis, IReadOnlyList<Multiaddr> Nodes)
     {
         if (text.Length > BytesMax)
             throw new GenesisException($"a market file has at most {BytesMax} bytes");
-        if (string.IsNullOrWhiteSpace(text.TrimStart('\uFEFF')))
+        if (string.IsNullOrWhiteSpace(text))
             throw new GenesisException("the file is empty, as after a `quil market file` that has failed");
         try
         {
-            using var document = JsonDocument.Parse(text.TrimStart('\uFEFF'));
+            using var document = JsonDocument.Parse(text);
             return Read(document.RootElement);
         }
         // The last two are thrown for half of a surrogate pair.

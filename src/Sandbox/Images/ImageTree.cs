@@ -54,10 +54,9 @@ sealed class ImageTree
     /// <summary>Empty unless it is a small file.</summary>
     public string ReadText(string path)
     {
-        using var reader = new StreamReader(
-            Find(path)?.Entry is { Length: <= TextBytesMax } file ? file.Content : Stream.Null, leaveOpen: true);
-        reader.BaseStream.Position = 0;
-        return reader.ReadToEnd();
+        var content = Find(path)?.Entry is { Length: <= TextBytesMax } file ? file.Content : Stream.Null;
+        content.Position = 0;
+        return TextFile.Read(content);
     }
 
     /// <summary>What a run of layers contributes, each file after its directories. Files that a later layer deletes

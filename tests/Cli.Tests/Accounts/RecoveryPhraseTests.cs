@@ -53,7 +53,7 @@ public sealed class RecoveryPhraseTests : IDisposable
     [Theory]
     [InlineData("utf-8", true)]
     [InlineData("utf-16", true)]
-    [InlineData("utf-16BE", false)]
+    [InlineData("utf-16BE", true)]
     [InlineData("latin1", false)]
     public async Task A_phrase_works_however_it_was_saved(string name, bool hasMark)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Ledger;
@@ -51,7 +52,10 @@ public sealed class GenesisBalancesTests
     [InlineData("""[{"peerId": "PEER", "reward": "5"}]""")]
     [InlineData("\uFEFF\r\n[ {\"reward\": 5, \"peerId\": \"PEER\", \"note\": {\"a\": [1]}}, ]\r\n")]
     public void A_file_may_be_written_as_people_write_it(string json)
-        => Assert.Equal(5UL, Assert.Single(Read(Encoding.UTF8.GetBytes(Filled(json))).Items).Quil);
+    {
+        var text = TextFile.Read(Encoding.UTF8.GetBytes(Filled(json)));
+        Assert.Equal(5UL, Assert.Single(Read(Encoding.UTF8.GetBytes(text)).Items).Quil);
+    }
 
     [Theory]
     [InlineData("", "line 1: not valid JSON")]

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Tests.Consensus;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Market;
 
@@ -14,7 +15,8 @@ public sealed class MarketFileTests
     [Fact]
     public void A_file_keeps_its_recovery_however_it_was_saved()
     {
-        var read = MarketFile.Parse("\uFEFF" + Sample.ToJson().ReplaceLineEndings("\r\n"));
+        var saved = Encoding.UTF8.GetBytes("\uFEFF" + Sample.ToJson().ReplaceLineEndings("\r\n"));
+        var read = MarketFile.Parse(TextFile.Read(saved));
 
         Assert.Equal(Sample.ToJson(), read.ToJson());
         Assert.Equal(12UL, read.Genesis.Recovery!.From);

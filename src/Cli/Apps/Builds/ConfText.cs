@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Apps;
 
@@ -9,8 +10,7 @@ static class ConfText
     /// <param name="settings">They override the file's. Those without a value are left out.</param>
     public static byte[] With(byte[]? conf, params (string Key, string? Value)[] settings)
     {
-        using var reader = new StreamReader(new MemoryStream(conf ?? []));
-        var text = reader.ReadToEnd();
+        var text = TextFile.Read(conf ?? []);
         var first = text.Split('\n', StringSplitOptions.TrimEntries)
             .FirstOrDefault(static line => line is not ("" or ['#', ..] or ['/', '/', ..]));
         var lines = settings.Where(static one => one.Value is not null)

@@ -1,5 +1,6 @@
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Apps;
 
@@ -75,14 +76,13 @@ sealed class ComposeFolder(string root, IEnumerable<string> allowed, Diagnostics
         }
     }
 
-    /// <summary>Decodes UTF-8, or what a byte order mark names. Lines end with LF.</summary>
+    /// <summary>Lines end with LF.</summary>
     /// <returns>Null after a refusal.</returns>
     public string? ReadText(string path, SourceLine at)
     {
         if (Read(path, at) is not { } bytes)
             return null;
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        var text = reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+        var text = TextFile.Read(bytes).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         if (!text.Contains('\0', StringComparison.Ordinal))
             return text;
         report.Refuse(at, $"{NameOf(path)} is not text; save it as UTF-8");

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -73,12 +74,7 @@ sealed class AppPackage(AppArchive archive, IGuestRunner runner)
             && (siteFolder is null || !path.StartsWith(AppPaths.PrefixOf(siteFolder), StringComparison.Ordinal));
     }
 
-    string ReadText(string path)
-    {
-        using var reader = new StreamReader(
-            new MemoryStream(archive.Read(path)), detectEncodingFromByteOrderMarks: true);
-        return reader.ReadToEnd();
-    }
+    string ReadText(string path) => TextFile.Read(archive.Read(path));
 
     AppFile AddSite(string folder, string? fallback, CancellationToken cancel)
     {

@@ -5,6 +5,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -41,7 +42,7 @@ sealed class BuildClient(ServicesClient services, AppDeployer deployer, AppFiles
     {
         if (file.File.Size is 0 or > BuildRows.ComposeBytesMax)
             throw Input.Wrong("the Compose file", $"1 byte to {BuildRows.ComposeBytesMax >> 10} KiB long");
-        using var text = new StreamReader(file.Rewind(), leaveOpen: true);
+        using var text = TextFile.Open(file.Rewind());
         return await CallAsync<BuildRow>(BuildCalls.Submit(build, compose: await text.ReadToEndAsync(cancel)), cancel);
     }
 

@@ -1,23 +1,21 @@
 using System.Text;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>Decodes text files: UTF-8, or UTF-16 with a byte order mark. Invalid bytes are rejected.</summary>
+/// <summary>Reads the text of a graph or a query, in which invalid bytes are a syntax error.</summary>
 static class SavedText
 {
     public static Encoding Utf8 { get; } = new UTF8Encoding(false, throwOnInvalidBytes: true);
 
-    /// <summary>The encoding declares the UTF-8 BOM; otherwise the reader would switch to a lenient decoder.</summary>
-    public static TextReader Open(Stream bytes)
-        => new StreamReader(bytes, new UTF8Encoding(true, throwOnInvalidBytes: true), true, leaveOpen: true);
+    public static TextReader Open(Stream bytes) => TextFile.Open(bytes, isStrict: true);
 
     /// <exception cref="GraphException">It is not Unicode.</exception>
     public static string Read(Stream bytes)
     {
         try
         {
-            using var reader = Open(bytes);
-            return reader.ReadToEnd();
+            return TextFile.Read(bytes, isStrict: true);
         }
         catch (DecoderFallbackException)
         {

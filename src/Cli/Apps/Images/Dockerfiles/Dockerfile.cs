@@ -9,7 +9,7 @@ sealed partial record Dockerfile(char Escape, IReadOnlyList<Instruction> Instruc
 {
     public static Dockerfile Parse(string text)
     {
-        var lines = text.TrimStart('\uFEFF').Replace("\r\n", "\n").Split('\n');
+        var lines = text.Replace("\r\n", "\n").Split('\n');
         var escape = lines.Select(static line => Directive().Match(line)).TakeWhile(static one => one.Success)
             .Any(static one => one.Groups[1].Value.Equals("escape", StringComparison.OrdinalIgnoreCase)
                 && one.Groups[2].Value == "`") ? '`' : '\\';
