@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
+using YamlDotNet.Serialization;
 
 namespace QuilActors.Cli.Tests.Shell;
 
@@ -29,8 +30,25 @@ public sealed class YamlTests
             """)));
 
     [Theory]
-    [InlineData("a \U0001f600 b\u00e9", "\"a \U0001f600 b\u00e9\"")]
-    [InlineData("say \"hi\"\\\n\u0007", "\"say \\\"hi\\\"\\\\\\n\\u0007\"")]
+    [InlineData("a \U0001f600 b\u00e9", "\"a \\U0001F600 b\u00e9\"")]
+    [InlineData("say \"hi\"\\\n\u0007", "\"say \\\"hi\\\"\\\\\\n\\a\"")]
+    [InlineData("No", "\"No\"")]
     public void A_text_is_quoted_as_it_is_read(string text, string written)
-        => Assert.Equal(written, Yaml.Of(JsonValue.Create(text)));
+    {
+        Assert.Equal(written, Yaml.Of(JsonValue.Create(text)));
+        Assert.Equal(text, new Deserializer().Deserialize<string>(written));
+    }
+
+    [Theory]
+    [InlineData("[[1,2],[],{}]", "- - 1\n  - 2\n- []\n- {}")]
+    [InlineData("[{\"a\":[-1.5]}]", "- a:\n    - -1.5")]
+    [InlineData("[\"\"]", "- \"\"")]
+    [InlineData("[]", "[]")]
+    [InlineData("null", "null")]
+    public void Any_value_can_be_the_document(string json, string written)
+        => Assert.Equal(written, Yaml.Of(JsonNode.Parse(json)));
+
+    [Fact]
+    public void A_long_text_stays_on_its_line()
+        => Assert.DoesNotContain('\n', Yaml.Of(new JsonObject { ["a"] = string.Join(' ', Enumerable.Range(0, 999)) }));
 }
