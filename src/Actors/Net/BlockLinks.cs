@@ -31,7 +31,7 @@ sealed class BlockLinks(
     readonly SortedDictionary<long, SendRequest> _requests = [];
     BlockLink? _ours, _theirs;
     Multiaddr? _dialAt;
-    TimeSpan _retryAt, _retryAfter = BlockLinkLimits.RetryMin;
+    TimeSpan _retryAt, _retryAfter = BlockLinkLimits.Retries.First;
     string? _lastFault;
     int _ticks, _idleTicks;
 
@@ -134,7 +134,7 @@ sealed class BlockLinks(
         if (link.Fault != Idle)
         {
             (_lastFault, _retryAt) = (link.Fault, _system.Scheduler.MonotonicClock + _retryAfter);
-            _retryAfter = 2 * _retryAfter < BlockLinkLimits.RetryMax ? 2 * _retryAfter : BlockLinkLimits.RetryMax;
+            _retryAfter = BlockLinkLimits.Retries.After(_retryAfter);
         }
         return open;
     }
@@ -150,7 +150,7 @@ sealed class BlockLinks(
             _ours?.Close(Idle);
         // A link that opens and soon fails, as on a path that drops large packets, must not shorten the pause.
         if (_ours is not null && ++_ticks >= BlockLinkLimits.IdleTicksMax)
-            _retryAfter = BlockLinkLimits.RetryMin;
+            _retryAfter = BlockLinkLimits.Retries.First;
     }
 
     public void Close(string reason)

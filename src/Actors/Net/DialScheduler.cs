@@ -281,8 +281,7 @@ sealed class DialScheduler
 
         public void Lengthen(Instant now, double chance, TimeSpan most)
         {
-            var doubled = NetLimits.RedialMin * Math.Pow(2, Math.Min(Failures++, 16));
-            var delay = doubled < most ? doubled : most;
+            var delay = new ExponentialBackoff(NetLimits.RedialMin, most).At(Failures++);
             Until = now + delay * (1 + chance / 4);
         }
     }

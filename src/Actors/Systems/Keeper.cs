@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms;
 
@@ -6,8 +7,7 @@ namespace QuilActors.Actors.Comms;
 /// a store reaches its successor, and is recreated with exponential backoff.</summary>
 abstract class Keeper : ReceiveActor, IWithTimers
 {
-    static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
-    static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
 
     readonly Dictionary<string, SupervisedChild> _kept = [];
 
@@ -77,8 +77,8 @@ abstract class Keeper : ReceiveActor, IWithTimers
             Start(name);
             return;
         }
-        var wasWell = Context.System.Scheduler.MonotonicClock - kept.Started > 2 * PauseMax;
-        kept.Pause = TimeSpan.FromTicks(Math.Clamp(wasWell ? 0 : 2 * kept.Pause.Ticks, PauseMin.Ticks, PauseMax.Ticks));
+        var wasWell = Context.System.Scheduler.MonotonicClock - kept.Started > 2 * Pauses.Max;
+        kept.Pause = wasWell ? Pauses.First : Pauses.After(kept.Pause);
         kept.Actor = null;
         Timers.StartSingleTimer(new Revive(name), new Revive(name), kept.Pause);
     }

@@ -17,7 +17,7 @@ sealed class ChannelTracker
 
     public static readonly TimeSpan AskAnywayAfter = TimeSpan.FromSeconds(2);
 
-    static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(100), RetryMax = TimeSpan.FromSeconds(10);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     readonly SortedDictionary<PeerId, Link> _links = [];
     readonly Dictionary<PeerId, List<(WireVersion, ReadOnlyMemory<byte>)>> _early = [];
@@ -134,9 +134,8 @@ sealed class ChannelTracker
             lost.RetryAt = lost.Retries[0] + RetryWindow;
             return;
         }
-        var delay = RetryMin * Math.Pow(2, lost.Retries.Count);
+        lost.RetryAt = now + Pauses.At(lost.Retries.Count);
         lost.Retries.Add(now);
-        lost.RetryAt = now + (delay < RetryMax ? delay : RetryMax);
     }
 
     /// <summary>The peer has a new connection. Otherwise a peer that restarts five times would get no gossip for the
@@ -146,9 +145,9 @@ sealed class ChannelTracker
         foreach (var family in _links.GetValueOrDefault(peer)?.Families ?? [])
         {
             family.Retries.Clear();
-            if (family.IsFirst || !(family.RetryAt > now + RetryMin))
+            if (family.IsFirst || !(family.RetryAt > now + Pauses.First))
                 continue;
-            family.RetryAt = now + RetryMin;
+            family.RetryAt = now + Pauses.First;
             _hasChanged = true;
         }
     }

@@ -10,7 +10,7 @@ sealed class RelayClient(Uri relay, DeviceClock clock, SpaceId id, PrivateOption
 {
     const int AttemptsMax = 6, RefusalBytesMax = 4_096, SlowestBytesPerSecond = 8_192;
 
-    static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100), LongestPause = TimeSpan.FromSeconds(15);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(15));
 
     readonly Uri _root = RelayAddress.RootOf(relay);
     readonly HttpMessageInvoker _http = new(
@@ -80,9 +80,9 @@ sealed class RelayClient(Uri relay, DeviceClock clock, SpaceId id, PrivateOption
                 return body;
             if (failure.Error == PrivateError.Unavailable)
                 call.OnDoubt?.Invoke();
-            var pause = retryAfter is { Ticks: > 0 } asked ? asked : FirstPause * (1 << attempt);
+            var pause = retryAfter is { Ticks: > 0 } asked ? asked : Pauses.At(attempt - 1);
             if (failure.Error is not (PrivateError.Unavailable or PrivateError.Limited) || attempt == AttemptsMax
-                || pause > LongestPause || options.Time.GetElapsedTime(started) > options.Timeout)
+                || pause > Pauses.Max || options.Time.GetElapsedTime(started) > options.Timeout)
             {
                 throw failure;
             }

@@ -5,6 +5,7 @@ using System.Xml.Linq;
 using QuilActors.Crypto.Net;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services.Backups;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.BackupTargets;
@@ -17,8 +18,8 @@ sealed class BucketStore : IBackupStore
     const int FirstAttempts = 4;
     const int ReasonCharsMax = 200, XmlBytesMax = 16 << 20, BytesPerSecondMin = 8 << 10;
 
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(30), FirstPause = TimeSpan.FromMilliseconds(500);
-    static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(15), RetryFor = TimeSpan.FromMinutes(3);
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(30), RetryFor = TimeSpan.FromMinutes(3);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(15), Factor: 3);
 
     readonly BackupTarget _target;
     readonly CancellationToken _cancel;
@@ -147,7 +148,7 @@ sealed class BucketStore : IBackupStore
         var began = Time.GetTimestamp();
         for (var attempt = 1; ; attempt++)
         {
-            var pause = FirstPause * Math.Min(Math.Pow(3, attempt - 1), PauseMax / FirstPause);
+            var pause = Pauses.At(attempt - 1);
             string problem;
             try
             {

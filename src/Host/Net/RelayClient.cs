@@ -2,6 +2,7 @@ using System.Net;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Net;
 
@@ -11,10 +12,10 @@ sealed class RelayClient(TcpTransport transport, Multiaddr relay, Action<string?
 {
     /// <summary>Far below the usual lifetime of a reservation, so the two clocks need not agree.</summary>
     static readonly TimeSpan RenewInterval = TimeSpan.FromMinutes(1);
-    static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(5);
+    static readonly ExponentialBackoff Pauses = new(NetLimits.RedialMin, TimeSpan.FromSeconds(5));
 
     volatile string? _problem = $"relay {relay}: no reservation yet";
-    TimeSpan _retry = NetLimits.RedialMin;
+    TimeSpan _retry = Pauses.First;
 
     /// <summary>Null while the reservation is usable.</summary>
     public string? Problem => _problem;
@@ -71,7 +72,7 @@ sealed class RelayClient(TcpTransport transport, Multiaddr relay, Action<string?
             Report(ProblemOf(answer));
             if (answer.Status != RelayStatus.Ok)
                 return false;
-            _retry = NetLimits.RedialMin;
+            _retry = Pauses.First;
             return true;
         }
         catch (OperationCanceledException)
@@ -107,7 +108,7 @@ sealed class RelayClient(TcpTransport transport, Multiaddr relay, Action<string?
     TimeSpan NextRetry()
     {
         var wait = _retry;
-        _retry = wait * 2 < RetryMax ? wait * 2 : RetryMax;
+        _retry = Pauses.After(wait);
         return wait * (1 + Random.Shared.NextDouble() / 4);
     }
 

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Machines;
 /// interrupts it. The backoff resets when the machine accepts a shard or restarts. Times are monotonic.</summary>
 sealed class AvoidedMachines
 {
-    static readonly TimeSpan First = TimeSpan.FromSeconds(30), Longest = TimeSpan.FromMinutes(16);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(16));
 
     readonly Dictionary<string, (Instant Started, TimeSpan For, TimeSpan Until)> _machines = [];
 
@@ -20,8 +20,7 @@ sealed class AvoidedMachines
         if (Has(machine, now))
             return;
         var time = _machines.TryGetValue(machine.Address, out var one) && one.Started == machine.Started
-            ? TimeSpan.FromTicks(Math.Min(2 * one.For.Ticks, Longest.Ticks))
-            : First;
+            ? Pauses.After(one.For) : Pauses.First;
         _machines[machine.Address] = (machine.Started, time, now + time);
     }
 

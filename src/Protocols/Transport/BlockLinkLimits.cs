@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Protocols.Transport;
 
 /// <summary>Bounds of a block link; units are in the names. See docs/reference/protocol.md.</summary>
@@ -32,6 +34,6 @@ static class BlockLinkLimits
 
     public static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>The pause after a link has failed, which doubles up to the maximum.</summary>
-    public static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(2), RetryMax = TimeSpan.FromMinutes(5);
+    /// <summary>The pauses after a link has failed.</summary>
+    public static readonly ExponentialBackoff Retries = new(TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(5));
 }

@@ -3,7 +3,7 @@ namespace QuilActors.Sandbox;
 /// <summary>Spaces out the starts of a runner that keeps failing.</summary>
 sealed class RestartBackoff
 {
-    static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(250), IntervalMax = TimeSpan.FromSeconds(8);
+    static readonly ExponentialBackoff Intervals = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(8));
     static readonly TimeSpan HealthyAfter = TimeSpan.FromMinutes(1);
 
     TimeSpan _lastStart = -HealthyAfter, _interval;
@@ -16,7 +16,7 @@ sealed class RestartBackoff
     {
         var elapsed = now - _lastStart;
         var delay = elapsed < _interval ? _interval - elapsed : TimeSpan.Zero;
-        _interval = elapsed >= HealthyAfter ? IntervalMin : _interval < IntervalMax ? 2 * _interval : IntervalMax;
+        _interval = elapsed >= HealthyAfter ? Intervals.First : Intervals.After(_interval);
         _lastStart = now + delay;
         return delay;
     }

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>One direction of a TCP-like connection: segments arrive in order or not at all. Lost ones are
@@ -9,8 +11,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
 
     static readonly TraceName SegmentName = new(nameof(Segment));
     static readonly long StallMaxTicks = TimeSpan.FromSeconds(30).Ticks;
-    static readonly long RetryMinTicks = TimeSpan.FromMilliseconds(200).Ticks;
-    static readonly long RetryMaxTicks = TimeSpan.FromSeconds(10).Ticks;
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10));
 
     readonly LinkState _link = net.LinkOf(from.Process.Node.Index, to.Process.Node.Index);
     readonly Queue<Segment> _held = new();
@@ -19,7 +20,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
 
     /// <summary>The unused space in the last packet that got through.</summary>
     (long At, int Bytes) _room;
-    long _repeatAfter = RetryMinTicks;
+    TimeSpan _repeatAfter = Pauses.First;
     long _lastArrival;
     long _stalledSince = -1;
     int _retries;
@@ -45,9 +46,9 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
     {
         var settings = _link.Settings;
         var arrival = _link.ArrivalOf(segment.Size, net.World.Ticks);
-        for (var retry = RetryMinTicks; settings.Loss is > 0 and < 1 && _link.Random.Chance(settings.Loss);
-            retry = Math.Min(2 * retry, RetryMaxTicks))
-            arrival += retry;
+        for (var retry = Pauses.First; settings.Loss is > 0 and < 1 && _link.Random.Chance(settings.Loss);
+            retry = Pauses.After(retry))
+            arrival += retry.Ticks;
         _lastArrival = Math.Max(_lastArrival, arrival);
         net.World.Push(_lastArrival, segment);
     }
@@ -64,11 +65,11 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
             {
                 if (LosesSome && _link.Random.Chance(_link.Loss))
                 {
-                    net.World.Push(now + _repeatAfter, new WorldAction(Repeat));
-                    _repeatAfter = Math.Min(2 * _repeatAfter, RetryMaxTicks);
+                    net.World.Push(now + _repeatAfter.Ticks, new WorldAction(Repeat));
+                    _repeatAfter = Pauses.After(_repeatAfter);
                     return;
                 }
-                _repeatAfter = RetryMinTicks;
+                _repeatAfter = Pauses.First;
             }
             _room = (now, _bytesThrough - segment.Size);
             Pass(_repeated.Dequeue());
@@ -98,7 +99,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
 
     void Retry()
     {
-        var wait = Math.Min(RetryMinTicks << Math.Min(_retries++, 10), RetryMaxTicks);
+        var wait = Pauses.At(_retries++).Ticks;
         net.World.Push(net.World.Ticks + wait, new WorldAction(() =>
         {
             if (CanPass())

@@ -3,6 +3,7 @@ using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Apps;
@@ -25,14 +26,14 @@ enum WorkOutcome
 /// which may stop the actor, does not interrupt it.</summary>
 abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
 {
-    const int PauseMsMin = 200, PauseMsMax = 10_000;
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10));
 
     readonly string _signal;
     readonly int _concurrency;
     readonly HashSet<object> _runs = [];
     object? _claiming;
     bool _hasWork;
-    int _pauseMs;
+    TimeSpan _pause;
     string? _problem;
 
     protected SignalWorker(AppScope scope, string signal, int concurrency)
@@ -128,14 +129,14 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
             Next();
         else if (finished.Outcome == WorkOutcome.Performed)
         {
-            _pauseMs = 0;
+            _pause = TimeSpan.Zero;
             Resume();
         }
         else if (!Timers.IsTimerActive(nameof(PauseEnded)))
         {
-            _pauseMs = Math.Clamp(2 * _pauseMs, PauseMsMin, PauseMsMax);
+            _pause = Pauses.After(_pause);
             // Jitter spreads out the workers that one schedule time or one outage has started together.
-            var pause = TimeSpan.FromMilliseconds(_pauseMs * (1 - (Scope.RandomBytes(1)[0] / 512.0)));
+            var pause = TimeSpan.FromMilliseconds(_pause.TotalMilliseconds * (1 - (Scope.RandomBytes(1)[0] / 512.0)));
             Timers.StartSingleTimer(nameof(PauseEnded), new PauseEnded(), pause);
         }
     }

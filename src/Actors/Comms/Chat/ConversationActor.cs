@@ -7,6 +7,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Chat;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Comms.Chat;
@@ -19,7 +20,8 @@ sealed record ChatParticipants(IReadOnlyList<Person> People, GroupInfo? Group, I
 /// <summary>The actor that runs and persists one <see cref="Conversation"/>.</summary>
 sealed class ConversationActor : SealedActor
 {
-    static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2), FirstReminder = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
+    static readonly ExponentialBackoff Reminders = new(TimeSpan.FromMinutes(10), TimeSpan.FromMinutes(10_240));
 
     readonly ChatId _id;
     readonly Person _self;
@@ -121,7 +123,7 @@ sealed class ConversationActor : SealedActor
             Timers.Cancel(due);
         }
         else if (!Timers.IsTimerActive(due))
-            Timers.StartSingleTimer(due, due, FirstReminder * (1 << Math.Min(_reminders, 10)));
+            Timers.StartSingleTimer(due, due, Reminders.At(_reminders));
     }
 
     void TellSummary()

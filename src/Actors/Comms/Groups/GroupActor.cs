@@ -14,8 +14,7 @@ namespace QuilActors.Actors.Comms.Groups;
 /// produced it is stored.</summary>
 sealed class GroupActor : SealedActor, IParts
 {
-    static readonly TimeSpan RepeatMin = TimeSpan.FromSeconds(2);
-    static readonly TimeSpan RepeatMax = TimeSpan.FromMinutes(1);
+    static readonly ExponentialBackoff Repeats = new(TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(1));
 
     /// <summary>How long an actor without state waits for the group's charter.</summary>
     static readonly TimeSpan EmptyKept = TimeSpan.FromHours(1);
@@ -200,7 +199,7 @@ sealed class GroupActor : SealedActor, IParts
         foreach (var to in group.Outbox.Recipients.Where(to => !_offers.ContainsKey(to)))
         {
             var (packet, last) = _sync.PacketFor(to);
-            var offer = _offers[to] = new(new(to, group.Route, Reader.Groups, packet, ++_tickets), last, RepeatMin);
+            var offer = _offers[to] = new(new(to, group.Route, Reader.Groups, packet, ++_tickets), last, Repeats.First);
             WhenStored(() => SendOffer(offer));
         }
         if (_shown is null && (_shown = group.Unread?.Number) is not null)
@@ -215,7 +214,7 @@ sealed class GroupActor : SealedActor, IParts
         var again = new OfferAgain(offer.Send.To);
         _comms.Tell(offer.Send);
         Timers.StartSingleTimer(again, again, offer.Pause);
-        _offers[again.To] = offer with { Pause = 2 * offer.Pause < RepeatMax ? 2 * offer.Pause : RepeatMax };
+        _offers[again.To] = offer with { Pause = Repeats.After(offer.Pause) };
     }
 
     void Deliver()
@@ -223,7 +222,7 @@ sealed class GroupActor : SealedActor, IParts
         if (_group?.Unread is not var (number, from, data))
             return;
         _comms.Tell(new GroupReceived(_id, from, data, number));
-        Timers.StartSingleTimer(new ShowAgain(), new ShowAgain(), RepeatMin);
+        Timers.StartSingleTimer(new ShowAgain(), new ShowAgain(), Repeats.First);
     }
 
     /// <summary>A timer that comes too early does no harm, so it is only ever brought forward.</summary>

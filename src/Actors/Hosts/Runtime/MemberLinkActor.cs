@@ -3,22 +3,23 @@ using Akka.Event;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Hosts;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Hosts;
 
 /// <summary>/user/host/_KEY on a host: keeps a connection to one member, and dials again with backoff.</summary>
 sealed class MemberLinkActor : StepWorker
 {
-    static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250), PauseMax = TimeSpan.FromSeconds(4);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(4));
     static readonly TimeSpan DialMax = TimeSpan.FromSeconds(5);
 
     readonly HostRuntime _host;
     readonly MemberLink _link;
     readonly IActorRef _parent = Context.Parent;
     readonly ActorSystem _system = Context.System;
-    TimeSpan _pause = PauseMin;
+    TimeSpan _pause = Pauses.First;
 
-    MemberLinkActor(HostRuntime host, MemberLink link) : base(PauseMax) => (_host, _link) = (host, link);
+    MemberLinkActor(HostRuntime host, MemberLink link) : base(Pauses.Max) => (_host, _link) = (host, link);
 
     public static Props Props(HostRuntime host, MemberLink link) => NodeProps.Of(() => new MemberLinkActor(host, link));
 
@@ -32,8 +33,8 @@ sealed class MemberLinkActor : StepWorker
         _link.Ended = ended;
         if (ended.Code == HostedCalls.Removed)
             _parent.Tell(new HostSupervisor.WasRemoved(ended.Message), ActorRefs.NoSender);
-        var hasLasted = _link.Session is not null && _system.Scheduler.MonotonicClock - began > PauseMax;
-        (_link.Session, _pause) = (null, hasLasted ? PauseMin : new(Math.Min(2 * _pause.Ticks, PauseMax.Ticks)));
+        var hasLasted = _link.Session is not null && _system.Scheduler.MonotonicClock - began > Pauses.Max;
+        (_link.Session, _pause) = (null, hasLasted ? Pauses.First : Pauses.After(_pause));
         // Hosts behind one address share a member's limit for new connections.
         return new(_pause * (0.5 + (_host.Settings.RandomBytes(1)[0] / (double)byte.MaxValue)), ended.Message);
     }

@@ -201,7 +201,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     void PlanTick()
     {
         if (Missing.Count > 0 && !Timers.IsTimerActive(nameof(Tick)))
-            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), MissingBlocks.RetryMin);
+            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), MissingBlocks.Pauses.First);
     }
 
     void OnTick()

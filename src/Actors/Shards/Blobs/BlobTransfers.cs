@@ -27,8 +27,7 @@ sealed class BlobDemand
 /// blob manager's message handlers use it.</summary>
 sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper)
 {
-    public static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
-    public static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(2));
 
     /// <summary>Ended transfers that are remembered; the oldest is forgotten.</summary>
     public const int EndedMax = 1024;
@@ -98,7 +97,7 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
     async Task<bool> StoreAsync(
         Bytes32 member, PutBlob blob, TimeSpan deadline, BlobDemand demand, LentBytes? lent)
     {
-        for (var pause = PauseMin; ; pause = pause * 2 > PauseMax ? PauseMax : pause * 2)
+        for (var pause = Pauses.First; ; pause = Pauses.After(pause))
         {
             switch (await SendAsync(member, blob, deadline, lent))
             {

@@ -222,7 +222,8 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     // The request is repeated because a steward that restarts forgets it.
     async Task<long> StripeBlocksAsync()
     {
-        for (var timeout = StewardTimeout; ; timeout *= 2)
+        var timeouts = new ExponentialBackoff(StewardTimeout, TimeSpan.MaxValue);
+        for (var timeout = timeouts.First; ; timeout = timeouts.After(timeout))
         {
             try
             {

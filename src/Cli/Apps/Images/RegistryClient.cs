@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using OrasProject.Oras.Registry.Remote.Exceptions;
 using QuilActors.Crypto.Net;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Apps;
 
@@ -146,7 +147,7 @@ sealed class RegistryClient : IDisposable
                 var (failure, wait) = (Explain(e), e.Data[RetryAfter] as TimeSpan?);
                 if (failure.ExitCode != ExitCode.Unavailable || failures == AttemptsMax || wait > SilenceMax)
                     throw failure;
-                await Task.Delay(wait ?? Backoff * Math.Pow(2, failures - 1), cancel);
+                await Task.Delay(wait ?? new ExponentialBackoff(Backoff / 2, TimeSpan.MaxValue).At(failures), cancel);
             }
         }
     }

@@ -19,7 +19,7 @@ sealed class GroupSync : IGroupObserver
     const int WelcomePhases = 3;
 
     /// <summary>The pause between pings doubles, since each waits in the session of an absent member.</summary>
-    const int PingPhases = 4, PingDoublingsMax = 14;
+    const int PingPhases = 4, PingPhasesMax = 65_536;
 
     readonly GroupContext _membership;
     readonly StoredQueue _kept = new("kept");
@@ -278,7 +278,8 @@ sealed class GroupSync : IGroupObserver
         else if (hold.PingDue is null || now >= hold.PingDue)
         {
             hold.Ping = hold.Pings == 0 ? Draw() : hold.Ping;
-            hold.PingDue = now + (PingPhases << Math.Min(hold.Pings++, PingDoublingsMax)) * _membership.Phase;
+            var pauses = new ExponentialBackoff(PingPhases * _membership.Phase, PingPhasesMax * _membership.Phase);
+            hold.PingDue = now + pauses.At(hold.Pings++);
             others.ForEach(member => Probe(member, now));
         }
     }

@@ -308,7 +308,7 @@ sealed class Session
             ? new(8, 4_096, TimeSpan.FromSeconds(12))
             : new(Inbox.EarlyMax, Padding.PaddedBytesMax, TimeSpan.FromSeconds(1));
 
-        public TimeSpan PatienceAt(int tries, bool isPeerHere) => TimeSpan.FromSeconds(
-            Math.Min(Patience.TotalSeconds * (1 << Math.Clamp(tries - 1, 0, 12)), isPeerHere ? 30 : 3_600));
+        public TimeSpan PatienceAt(int tries, bool isPeerHere)
+            => new ExponentialBackoff(Patience, TimeSpan.FromSeconds(isPeerHere ? 30 : 3_600)).At(tries - 1);
     }
 }

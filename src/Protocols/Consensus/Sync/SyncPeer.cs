@@ -6,11 +6,11 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The sync state of one peer: its head, retained history and backoff.</summary>
 sealed class SyncPeer
 {
-    /// <summary>How often consecutive failures double the backoff.</summary>
-    const int DoublingsMax = 3;
+    /// <summary>After more failures in a row, this node does not wait to reach the peer's head.</summary>
+    const int FailuresMax = 3;
 
-    /// <summary>The initial backoff after a timeout; short, since the connection may recover.</summary>
-    static readonly TimeSpan TimeoutBackoff = TimeSpan.FromSeconds(2);
+    /// <summary>It begins short, since the connection may recover.</summary>
+    static readonly ExponentialBackoff TimeoutBackoff = new(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(16));
 
     static readonly TimeSpan SlowBackoff = TimeSpan.FromSeconds(20);
 
@@ -34,7 +34,7 @@ sealed class SyncPeer
 
     /// <summary>Number of its head, or 0 if it is ignored. A peer that announces frames and never delivers them must
     /// not keep this node from leading.</summary>
-    public ulong HeadToReach => _failures > DoublingsMax || _isOnLosingFork ? 0 : Status?.HeadNumber ?? 0;
+    public ulong HeadToReach => _failures > FailuresMax || _isOnLosingFork ? 0 : Status?.HeadNumber ?? 0;
 
     /// <summary>When it first reported its current head.</summary>
     public Instant HeadSince { get; private set; }
@@ -89,7 +89,7 @@ sealed class SyncPeer
     /// <param name="isFault">It sent invalid data.</param>
     public void BackOff(Instant now, bool isFault)
     {
-        _backoffUntil = now + (isFault ? FaultBackoff : TimeoutBackoff * (1 << Math.Min(_failures, DoublingsMax)));
+        _backoffUntil = now + (isFault ? FaultBackoff : TimeoutBackoff.At(_failures));
         _failures++;
     }
 }

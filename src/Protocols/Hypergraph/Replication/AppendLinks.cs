@@ -14,7 +14,8 @@ readonly record struct MajorityOutcome(long Ticket, bool Reached);
 sealed class AppendLinks
 {
     public static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(200);
-    public static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(5);
+
+    static readonly ExponentialBackoff Pauses = new(RetryMin, TimeSpan.FromSeconds(5));
 
     /// <summary>Writes that wait at once; more are refused.</summary>
     public const int WaitersMax = 1024;
@@ -120,7 +121,7 @@ sealed class AppendLinks
             return;
         link.Open = false;
         link.NotBefore = now + link.Retry;
-        link.Retry = link.Retry * 2 > RetryMax ? RetryMax : link.Retry * 2;
+        link.Retry = Pauses.After(link.Retry);
     }
 
     public void OnConnected(Bytes32 peer)

@@ -6,8 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// only after every node that may hold it has denied having it. Silence and read errors prove nothing.</summary>
 sealed class MissingBlocks
 {
-    public static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(2);
-    public static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(30);
+    internal static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(30));
 
     /// <summary>How long a block is kept while the batch or snapshot that names it has not been applied.</summary>
     public static readonly TimeSpan UnreferencedMax = TimeSpan.FromDays(1);
@@ -42,7 +41,7 @@ sealed class MissingBlocks
         foreach (var block in _blocks.Values)
         {
             ForgetDenials(block);
-            (block.Due, block.Pause) = (TimeSpan.Zero, RetryMin);
+            (block.Due, block.Pause) = (TimeSpan.Zero, Pauses.First);
         }
     }
 
@@ -114,7 +113,7 @@ sealed class MissingBlocks
         var due = _blocks.Where(pair => pair.Value.Due <= now).OrderBy(static pair => pair.Value.Due)
             .Take(max).ToList();
         foreach (var (_, block) in due)
-            (block.Due, block.Pause) = (now + block.Pause, block.Pause * 2 > RetryMax ? RetryMax : block.Pause * 2);
+            (block.Due, block.Pause) = (now + block.Pause, Pauses.After(block.Pause));
         return [.. due.Select(static pair => pair.Key)];
     }
 
@@ -132,7 +131,7 @@ sealed class MissingBlocks
 
         public TimeSpan Due { get; set; }
 
-        public TimeSpan Pause { get; set; } = RetryMin;
+        public TimeSpan Pause { get; set; } = Pauses.First;
 
         public TimeSpan KeepUntil { get; set; }
     }

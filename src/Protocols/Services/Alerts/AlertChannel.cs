@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Alerts;
 
@@ -72,12 +73,12 @@ sealed record SendFailure(string Error, long RetryAfterMs = 0);
 /// <param name="AskedMs">The part of the pause that the service has asked for.</param>
 sealed record RetryState(string Error, int Failures, long FailedAt, long PauseMs, long AskedMs)
 {
-    const long FirstPauseMs = 5_000, PauseMsMax = 5 * TimeSpan.MillisecondsPerMinute;
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
 
     public static RetryState After(RetryState? before, SendFailure failure, long now)
     {
         var earlier = before?.Failures ?? 0;
-        var backoff = Math.Min(FirstPauseMs << Math.Min(earlier, 16), PauseMsMax);
+        var backoff = Pauses.MillisecondsAt(earlier);
         var asked = Math.Clamp(failure.RetryAfterMs, 0, TimeSpan.MillisecondsPerDay);
         return new(NetworkEvent.LineOf(failure.Error), earlier + 1, now, Math.Max(asked, backoff), asked);
     }

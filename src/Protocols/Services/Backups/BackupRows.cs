@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Backups;
 
@@ -115,7 +116,9 @@ sealed record BackupPlan(BackupSchedule Schedule, BackupState State)
     public const long LeaseMs = TimeSpan.MillisecondsPerMinute;
 
     const int FirstAttempts = 2;
-    const long FirstRetryMs = 30_000, HandoverMs = 10_000, HourMs = TimeSpan.MillisecondsPerHour;
+    const long HandoverMs = 10_000, HourMs = TimeSpan.MillisecondsPerHour;
+
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
 
     /// <summary>Restored members write nothing until they are asked to, since the target may be in use.</summary>
     public bool IsPaused => State is { Since: 0, Requested: 0 };
@@ -152,7 +155,7 @@ sealed record BackupPlan(BackupSchedule Schedule, BackupState State)
             return now;
         if (State.Failures > 0)
         {
-            var backoff = Math.Min(FirstRetryMs << Math.Min(State.Failures - 1, 16), HourMs);
+            var backoff = Pauses.MillisecondsAt(State.Failures - 1);
             return State.Renewed + Math.Min(backoff, Schedule.EveryMs) + retryDelayMs;
         }
         // The owner's words work only once the target has the keys of a rotation.

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Certificates;
 
@@ -20,6 +21,8 @@ sealed class CertificateService(TableTransaction tx, Input input)
     const int PageMax = 32, ErrorCharsMax = 500;
     const long BackoffMaxMs = 6 * TimeSpan.MillisecondsPerHour, RetryAfterMaxMs = 7 * TimeSpan.MillisecondsPerDay;
     const long AdviceMinMs = TimeSpan.MillisecondsPerMinute, AdviceMaxMs = 12 * TimeSpan.MillisecondsPerHour;
+
+    static readonly ExponentialBackoff Pauses = new(Lease, TimeSpan.FromMilliseconds(BackoffMaxMs));
 
     static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
@@ -45,7 +48,7 @@ sealed class CertificateService(TableTransaction tx, Input input)
 
     /// <summary>The pause after a failure: it doubles, unless the CA asks for more.</summary>
     public static long PauseMs(int attempts, long retryAfterMs)
-        => Math.Clamp(retryAfterMs, BackoffMs(attempts), RetryAfterMaxMs);
+        => Math.Clamp(retryAfterMs, Pauses.MillisecondsAt(attempts - 1), RetryAfterMaxMs);
 
     public static string Clip(string error) => error[..Math.Min(error.Length, ErrorCharsMax)];
 
@@ -76,9 +79,6 @@ sealed class CertificateService(TableTransaction tx, Input input)
         tx.Remove(IndexPrefix + TableTransaction.Sorted(row.Revision));
         tx.ClearAlarm(row.DeleteAt, Alarm, host);
     }
-
-    static long BackoffMs(int attempts)
-        => Math.Min((long)Lease.TotalMilliseconds << Math.Min(attempts - 1, 16), BackoffMaxMs);
 
     CertificateChanges Watch()
     {

@@ -6,6 +6,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Services.Queues;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Schedules;
 
@@ -39,7 +40,7 @@ static class Firing
 {
     public const string Alarm = "schedule", ServicePrincipal = "scheduler.amazonaws.com";
 
-    const int RetrySecondsMax = 300;
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5));
 
     public static void OnAlarm(TableTransaction tx, string path, InvokeFunction invoke)
     {
@@ -52,8 +53,8 @@ static class Firing
         // Only capacity errors are transient.
         if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
         {
-            var seconds = Math.Min(RetrySecondsMax, 1 << Math.Min(schedule.Tries, 10));
-            Save(tx, schedule with { Tries = schedule.Tries + 1, Due = tx.Now + (seconds * 1_000) });
+            var pause = Pauses.MillisecondsAt(schedule.Tries);
+            Save(tx, schedule with { Tries = schedule.Tries + 1, Due = tx.Now + pause });
             return;
         }
         if (fault is not null && target.DeadLetters is { } arn)

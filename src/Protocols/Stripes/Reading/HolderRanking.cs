@@ -62,7 +62,7 @@ sealed class HolderRanking
         {
             var pause = lapse == HolderLapse.WrongBytes ? AvoidMax
                 : now - known.AvoidedUntil > AvoidMax ? AvoidMin
-                : Clamp(2 * known.Pause, AvoidMin, AvoidMax);
+                : new ExponentialBackoff(AvoidMin, AvoidMax).After(known.Pause);
             known = known with { Pause = pause, AvoidedUntil = now + pause };
         }
         _holders[holder] = waited >= HedgeMax / 2 ? known with { ExcludedUntil = now + waited / 4 } : known;

@@ -11,12 +11,12 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     /// <summary>With this many recent bad pieces a holder is emptied.</summary>
     public const int BadPiecesMax = 8;
 
-    const int BackoffMax = 32, SlowReadsMax = 10;
+    const int RefusedPollsMax = 32, SlowReadsMax = 10;
 
     (HolderCondition Condition, string Reason, TimeSpan Left) _refusal;
     TimeSpan _silence, _probation, _slowness, _sinceSlowRead;
     long _offered, _free;
-    int _badPieces, _backoff, _slowReads;
+    int _badPieces, _failedStores, _slowReads;
 
     public HolderRecord Record { get; set; } = record;
 
@@ -63,7 +63,7 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     public long Size => Math.Min(Offered, Quota?.Bytes ?? long.MaxValue);
 
     /// <summary>Storing has failed at least four times in a row.</summary>
-    public bool RefusesPieces => _backoff >= 8;
+    public bool RefusesPieces => _failedStores >= 4;
 
     public HolderSpace Space => new(Key, Record.Zone, Size, Size - Pieces.Bytes, Describe().Condition)
     {
@@ -132,16 +132,16 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     /// <summary>It gets no pieces for a time that doubles with each failure in a row.</summary>
     public void OnStoreFailed(HolderFault fault, string reason)
     {
-        _backoff = Math.Clamp(2 * _backoff, 1, BackoffMax);
+        var pauses = new ExponentialBackoff(tuning.PollInterval, RefusedPollsMax * tuning.PollInterval);
         _refusal = (fault switch
         {
             HolderFault.Full => HolderCondition.Full,
             HolderFault.Unreachable => HolderCondition.Slow,
             _ => HolderCondition.Faulty,
-        }, $"storing a piece failed: {reason}", _backoff * tuning.PollInterval);
+        }, $"storing a piece failed: {reason}", pauses.At(_failedStores++));
     }
 
-    public void OnStored() => _backoff = 0;
+    public void OnStored() => _failedStores = 0;
 
     public void OnAmended(Deal deal, PieceChanges changes)
     {

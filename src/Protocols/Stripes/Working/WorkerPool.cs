@@ -33,7 +33,8 @@ sealed class WorkerPool(JobWork work, OfferAddresses addresses)
     /// <summary>Longer than any task. A worker that takes none for this long gets a substitute.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(20);
 
-    static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), PauseMax = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    static readonly ExponentialBackoff Pauses = new(Pause, TimeSpan.FromSeconds(30));
 
     readonly Lock _gate = new();
     readonly Dictionary<string, Standing> _standings = [];
@@ -83,7 +84,7 @@ sealed class WorkerPool(JobWork work, OfferAddresses addresses)
             {
                 WorkAttempt.Busy => Pause,
                 WorkAttempt.Waiting or WorkAttempt.NoMoney => 3 * Pause,
-                _ => (now - taken) + (++standing.Failures > FailuresMax ? PauseMax : Pause * (1 << standing.Failures)),
+                _ => (now - taken) + Pauses.At(++standing.Failures),
             };
             standing.PausedUntil = now + pause;
         }

@@ -15,6 +15,8 @@ sealed class BuildLeases(TableTransaction tx)
     /// <summary>The pause doubles after each failed fetch.</summary>
     public const int PostponedMax = 6, FirstPauseMs = 30_000;
 
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromMilliseconds(FirstPauseMs), TimeSpan.MaxValue);
+
     const int AttemptsMax = 2, RolloutCheckMs = 2_000;
 
     readonly BuildQueue _queue = new(tx);
@@ -29,7 +31,7 @@ sealed class BuildLeases(TableTransaction tx)
     public IEnumerable<BuildRow> Claimable()
         => BuildRows.Queue(tx).GroupBy(static one => one.App)
             .Where(static app => app.All(one => one.State == BuildState.Waiting)).Select(static app => app.First())
-            .Where(one => one.NotBefore <= tx.Now || one.NotBefore > tx.Now + (FirstPauseMs << PostponedMax));
+            .Where(one => one.NotBefore <= tx.Now || one.NotBefore > tx.Now + Pauses.MillisecondsAt(PostponedMax));
 
     public BuildJob? Claim(Bytes32 member, string node, BuildProblem? problem)
     {
@@ -88,7 +90,7 @@ sealed class BuildLeases(TableTransaction tx)
             _queue.End(build, BuildState.Failed, error);
             return;
         }
-        var next = tx.Now + (FirstPauseMs << build.Postponed);
+        var next = tx.Now + Pauses.MillisecondsAt(build.Postponed);
         Requeue(build with { Postponed = build.Postponed + 1, NotBefore = next }, error);
     }
 

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Counts an instance's failures in a row, and doubles the pause before each restart.</summary>
@@ -8,11 +10,13 @@ sealed class InstanceBackoff
 
     public const string CrashLoop = "CrashLoop";
 
-    const int CrashLoopFailures = 3, PauseSecondsMax = 30;
+    const int CrashLoopFailures = 3;
+
+    static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
 
     int _failures;
 
-    public TimeSpan Pause => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(2, _failures - 1), 1, PauseSecondsMax));
+    public TimeSpan Pause => Pauses.At(_failures - 1);
 
     public static bool IsCrashLoop(InstanceStatus status) => CodeOf(status.Error) == CrashLoop;
 
