@@ -17,6 +17,17 @@ public sealed partial class PacingTests
     [InlineData("timeout *= 2;")]
     public void Each_way_of_growing_a_pause_is_found(string line) => Assert.Matches(OwnBackoff, line);
 
+    /// <summary>The simulated verifier has a queue, and limits nothing.</summary>
+    [Fact]
+    public void Every_rate_limit_is_a_TokenBucket()
+        => Findings.None(LinesLike(OwnBucket).Where(line => !line.Contains("/SimVdf.cs", StringComparison.Ordinal)));
+
+    [Theory]
+    [InlineData("_bytes = Math.Min(burst, _bytes + (rate * (now - _updated).TotalSeconds));")]
+    [InlineData("var left = Math.Max(0, _unpaid - ((now - _drainedAt).TotalSeconds * rate));")]
+    [InlineData("_emptyAt = (_emptyAt > now ? _emptyAt : now) + cost;")]
+    public void Each_way_of_refilling_is_found(string line) => Assert.Matches(OwnBucket, line);
+
     static IEnumerable<string> LinesLike(Regex formula)
         => from file in Repository.CSharp
            where file.Path.Split('/') is ["src", ..]
@@ -29,4 +40,9 @@ public sealed partial class PacingTests
         .*(Math\.Pow\(\d | <<\ (Math\.|[a-z_]) | \*=\ 2 | \b(?<x>[\w.]+)\ =\ .*(\b2\ \*\ \k<x>|\k<x>\ \*\ 2)\b)
         """, RegexOptions.IgnorePatternWhitespace)]
     static partial Regex OwnBackoff { get; }
+
+    [GeneratedRegex("""
+        Math\.M(in|ax)\(\w+,\ \w+\ [-+]\ .*\(now\ -\ \w+\)\.TotalSeconds | \((?<x>\w+)\ >\ now\ \?\ \k<x>\ :\ now\)\ \+
+        """, RegexOptions.IgnorePatternWhitespace)]
+    static partial Regex OwnBucket { get; }
 }

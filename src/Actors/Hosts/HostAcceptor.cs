@@ -24,7 +24,7 @@ sealed class HostAcceptor(HostServices services) : IHostAcceptor
     readonly JoinRates _joins = new();
 
     /// <summary>Bounds how often removed hosts make the member ask the table.</summary>
-    readonly TokenBucket _calls = new(HostLimits.ReportsPerSecond, 2 * HostRows.HostsMax);
+    readonly SharedBucket _calls = new(HostLimits.ReportsPerSecond, 2 * HostRows.HostsMax);
 
     public bool IsHost(Bytes32 key) => services.Roster.Current.ContainsKey(key);
 

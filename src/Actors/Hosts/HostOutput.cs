@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Hosts;
 

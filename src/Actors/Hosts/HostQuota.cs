@@ -15,10 +15,10 @@ sealed class HostQuota(HostServices services, HostRow host)
     readonly SlotGate _calls = new(services.System, HostLimits.CallsOfHost);
     readonly SlotGate _scans = new(services.System, HostLimits.ScansOfHost);
     readonly SlotGate _transfers = new(services.System, HostLimits.TransfersOfHost);
-    readonly TokenBucket _frames = new(HostLimits.FrameBytesPerSecond, HostLimits.FrameBytesPerSecond / 8);
-    readonly TokenBucket _content = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
-    readonly TokenBucket _reports = new(HostLimits.ReportsPerSecond, HostLimits.ReportsPerSecond * 20);
-    readonly TokenBucket _others = new(HostLimits.OtherCallsPerSecond, HostLimits.OtherCallsPerSecond * 10);
+    readonly SharedBucket _frames = new(HostLimits.FrameBytesPerSecond, HostLimits.FrameBytesPerSecond / 8);
+    readonly SharedBucket _content = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
+    readonly SharedBucket _reports = new(HostLimits.ReportsPerSecond, HostLimits.ReportsPerSecond * 20);
+    readonly SharedBucket _others = new(HostLimits.OtherCallsPerSecond, HostLimits.OtherCallsPerSecond * 10);
     readonly Amount _waiting = new(HostLimits.WaitingBytesMax), _aws = new(HostLimits.AwsStreamsMax);
     readonly Amount _streams = new(HostLimits.ContentStreamsMax);
     long _requests, _throttled;
@@ -75,7 +75,7 @@ sealed class HostQuota(HostServices services, HostRow host)
     public ValueTask<IDisposable> EnterTransferAsync(string kind, long bytes)
         => EnterAsync(_transfers, services.Transfers, kind, $"{host.Pool}/{kind}", bytes);
 
-    public static ValueTask PauseAsync(ActorSystem system, TokenBucket bucket, long cost)
+    public static ValueTask PauseAsync(ActorSystem system, SharedBucket bucket, long cost)
         => bucket.Take(cost, system.Scheduler.MonotonicClock) is var pause && pause >= PauseMin
             ? new(system.Delay(pause)) : default;
 
@@ -85,7 +85,7 @@ sealed class HostQuota(HostServices services, HostRow host)
         return taken;
     }
 
-    ValueTask PauseAsync(TokenBucket bucket, long cost) => PauseAsync(services.System, bucket, cost);
+    ValueTask PauseAsync(SharedBucket bucket, long cost) => PauseAsync(services.System, bucket, cost);
 
     async ValueTask<IDisposable> EnterAsync(SlotGate own, SlotGate shared, string kind, string share, long bytes)
     {

@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Hosts;
 /// so it must not use up the rate of another. Only tokens that a member has issued are entered. Thread-safe.</summary>
 sealed class JoinRates
 {
-    readonly ConcurrentDictionary<string, TokenBucket> _tokens = [];
+    readonly ConcurrentDictionary<string, SharedBucket> _tokens = [];
 
     /// <param name="token">Its hash.</param>
     public bool TryTake(string token, TimeSpan now)

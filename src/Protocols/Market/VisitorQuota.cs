@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Market;
 
-/// <summary>Leaky buckets for the work that a node does for visitors: one for each peer, one for all bonded holders,
+/// <summary>Token buckets for the work that a node does for visitors: one for each peer, one for all bonded holders,
 /// one for all others, and one for those of each network. New keys cost nothing, so they must not be able to use up
 /// what proofs need, or what other networks do.</summary>
 sealed class VisitorQuota
@@ -19,45 +19,49 @@ sealed class VisitorQuota
 
     public static readonly TimeSpan NetworkBurst = TimeSpan.FromSeconds(15), GroupBurst = TimeSpan.FromSeconds(6);
 
-    readonly Dictionary<PeerId, Instant> _emptyAt = [];
-    readonly Dictionary<IPNetwork, Instant> _networkEmptyAt = [];
-    Instant _bondedEmptyAt, _othersEmptyAt, _prunedAt;
+    readonly Dictionary<PeerId, TokenBucket> _peers = [];
+    readonly Dictionary<IPNetwork, TokenBucket> _networks = [];
+    readonly TokenBucket _bonded = TokenBucket.OfTicks(GroupBurst), _others = TokenBucket.OfTicks(GroupBurst);
+    Instant _prunedAt;
 
-    public int Peers => _emptyAt.Count;
+    public int Peers => _peers.Count;
 
-    /// <summary>Charges for a request, unless a bucket is full.</summary>
+    /// <summary>Charges for a request, unless a bucket is empty.</summary>
     public bool TryAdmit(PeerOrigin from, bool isBonded, int bytes, Instant now)
     {
         Prune(now);
-        if (_emptyAt.GetValueOrDefault(from.Peer) - now >= PeerBurst
-            || (!isBonded && from.Network is { } network
-                && _networkEmptyAt.GetValueOrDefault(network) - now >= NetworkBurst)
-            || (isBonded ? _bondedEmptyAt : _othersEmptyAt) - now >= GroupBurst)
+        if (IsEmpty(_peers.GetValueOrDefault(from.Peer))
+            || (!isBonded && from.Network is { } network && IsEmpty(_networks.GetValueOrDefault(network)))
+            || IsEmpty(isBonded ? _bonded : _others))
             return false;
         Charge(from, isBonded, UnitBytes + bytes, now);
         return true;
+
+        bool IsEmpty(TokenBucket? bucket) => bucket?.Refill(now.SinceOrigin) <= 0;
     }
 
     public void Charge(PeerOrigin from, bool isBonded, int bytes, Instant now)
     {
-        ref var group = ref isBonded ? ref _bondedEmptyAt : ref _othersEmptyAt;
-        group = Filled(group, GroupUnitsPerSecond);
-        _emptyAt[from.Peer] = Filled(_emptyAt.GetValueOrDefault(from.Peer), PeerUnitsPerSecond);
+        Take(isBonded ? _bonded : _others, GroupUnitsPerSecond);
+        Take(BucketOf(_peers, from.Peer, PeerBurst), PeerUnitsPerSecond);
         if (!isBonded && from.Network is { } network)
-            _networkEmptyAt[network] = Filled(_networkEmptyAt.GetValueOrDefault(network), NetworkUnitsPerSecond);
+            Take(BucketOf(_networks, network, NetworkBurst), NetworkUnitsPerSecond);
 
-        Instant Filled(Instant emptyAt, int rate)
-            => (emptyAt > now ? emptyAt : now) + TimeSpan.FromTicks(bytes * TimeSpan.TicksPerSecond / UnitBytes / rate);
+        void Take(TokenBucket bucket, int rate)
+            => bucket.Take(bytes * TimeSpan.TicksPerSecond / UnitBytes / rate, now.SinceOrigin);
     }
+
+    static TokenBucket BucketOf<TKey>(Dictionary<TKey, TokenBucket> buckets, TKey key, TimeSpan burst)
+        where TKey : notnull => buckets.GetValueOrDefault(key) ?? (buckets[key] = TokenBucket.OfTicks(burst));
 
     void Prune(Instant now)
     {
         if (now - _prunedAt < GroupBurst)
             return;
         _prunedAt = now;
-        foreach (var (peer, _) in _emptyAt.Where(pair => pair.Value <= now))
-            _emptyAt.Remove(peer);
-        foreach (var (network, _) in _networkEmptyAt.Where(pair => pair.Value <= now))
-            _networkEmptyAt.Remove(network);
+        foreach (var (peer, _) in _peers.Where(pair => pair.Value.IsFull(now.SinceOrigin)))
+            _peers.Remove(peer);
+        foreach (var (network, _) in _networks.Where(pair => pair.Value.IsFull(now.SinceOrigin)))
+            _networks.Remove(network);
     }
 }

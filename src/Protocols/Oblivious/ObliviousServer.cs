@@ -47,9 +47,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
 
     readonly List<Epoch> _epochs = [];
     readonly List<PositionalTable> _lists = [];
-
-    /// <summary>The rate limiter's state: when all lookups so far would have passed at the steady rate.</summary>
-    Instant _paidUntil;
+    TokenBucket? _lookups;
 
     public byte[] Answer(ReadOnlySpan<byte> request, Instant now)
     {
@@ -182,11 +180,8 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
     bool TryPay(Instant now)
     {
         var price = TimeSpan.FromHours(1) / limits.LookupsPerHour;
-        var until = (_paidUntil > now ? _paidUntil : now) + price;
-        if (until - now > price * limits.LookupsAtOnce)
-            return false;
-        _paidUntil = until;
-        return true;
+        _lookups ??= TokenBucket.OfTicks(price * limits.LookupsAtOnce);
+        return _lookups.TryTake(price.Ticks, now.SinceOrigin);
     }
 
     readonly record struct Outcome(ObliviousStatus Status, byte[]? Body)

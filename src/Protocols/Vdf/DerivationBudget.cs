@@ -11,7 +11,7 @@ sealed class DerivationBudget
     /// full, a new peer is refused.</summary>
     public const int PeersMax = 4096;
 
-    readonly Dictionary<PeerId, (int Tokens, Instant Since)> _peers = [];
+    readonly Dictionary<PeerId, TokenBucket> _peers = [];
     readonly int _burst;
     readonly TimeSpan _refill;
 
@@ -29,23 +29,14 @@ sealed class DerivationBudget
     {
         if (!_peers.ContainsKey(peer) && _peers.Count == PeersMax && !Forget(now))
             return false;
-        var (tokens, since) = Filled(_peers.TryGetValue(peer, out var known) ? known : (_burst, now), now);
-        _peers[peer] = tokens == 0 ? (0, since) : (tokens - 1, tokens == _burst ? now : since);
-        return tokens != 0;
-    }
-
-    /// <summary>The bucket after refilling it for the elapsed time.</summary>
-    (int Tokens, Instant Since) Filled((int Tokens, Instant Since) bucket, Instant now)
-    {
-        var came = Math.Clamp((now - bucket.Since).Ticks / _refill.Ticks, 0, _burst - bucket.Tokens);
-        return (bucket.Tokens + (int)came, new(bucket.Since.Ticks + came * _refill.Ticks));
+        var bucket = _peers.GetValueOrDefault(peer) ?? (_peers[peer] = TokenBucket.OfTicks(_burst * _refill));
+        return bucket.TryTake(_refill.Ticks, now.SinceOrigin);
     }
 
     bool Forget(Instant now)
     {
-        foreach (var full in _peers.Where(one => Filled(one.Value, now).Tokens == _burst).Select(one => one.Key)
-            .ToArray())
-            _peers.Remove(full);
+        foreach (var (peer, _) in _peers.Where(one => one.Value.IsFull(now.SinceOrigin)))
+            _peers.Remove(peer);
         return _peers.Count < PeersMax;
     }
 }

@@ -9,6 +9,9 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
     /// <summary>Milliseconds since 1970-01-01 UTC, rounded down.</summary>
     public long UnixMilliseconds => (Ticks - UnixEpochTicks) / TimeSpan.TicksPerMillisecond;
 
+    /// <summary>For code that takes a monotonic time.</summary>
+    internal TimeSpan SinceOrigin => new(Ticks);
+
     public static Instant FromUnixMilliseconds(long milliseconds)
         => new(UnixEpochTicks + milliseconds * TimeSpan.TicksPerMillisecond);
 

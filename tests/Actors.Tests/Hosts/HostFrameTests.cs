@@ -99,16 +99,6 @@ public sealed class HostFrameTests
         new HostLogLine("shop", 1, 1, new('\uFFFD', 1 << 20)).ToFrame().Body.Length,
         3 * OutputLines.LogLineBytesMax, HostLimits.HostFrameBytesMax);
 
-    [Fact]
-    public void A_token_bucket_admits_its_burst_and_then_its_rate()
-    {
-        var (bucket, later) = (new TokenBucket(perSecond: 10, burst: 30), TimeSpan.FromHours(1));
-
-        Assert.Equal(30, Enumerable.Range(0, 99).Count(_ => bucket.TryTake(1, later)));
-        Assert.Equal(20, Enumerable.Range(0, 99).Count(_ => bucket.TryTake(1, later + TimeSpan.FromSeconds(2))));
-        Assert.Equal(TimeSpan.FromSeconds(5), bucket.Take(50, later));
-    }
-
     static HostFrame Noise(Random random, int size, int id)
     {
         var body = new byte[size];

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Spaces;
 
 /// <summary>Limits what each client of a node's relays may ask. A client is an IPv4 address or an IPv6 /48, which
 /// anybody can get for free. The rest of a shared limit goes only to clients that have little of it, so a few cannot
-/// take it all. The rates use the generic cell rate algorithm, and times are monotonic. Not thread-safe.</summary>
+/// take it all. Times are monotonic. Not thread-safe.</summary>
 sealed class AddressLimits
 {
     public const int OpenPerClientMax = 256, OpenMax = 4096, ClientsMax = 65_536;
@@ -71,7 +72,7 @@ sealed class AddressLimits
     {
         if (client.Open >= (Open < OpenMax / 2 ? OpenPerClientMax : OpenWhenCrowdedMax) || Open >= OpenMax)
             return Moment;
-        if (Take(ref client.RequestsPaid, 1, RequestsPerSecond, RequestBurst, now) is { } wait)
+        if (Take(client.Requests, TicksOf(1, RequestsPerSecond), now) is { } wait)
             return wait;
         client.Open++;
         Open++;
@@ -100,8 +101,8 @@ sealed class AddressLimits
         if (client.Held + bytes > HeldPerClientMax || (bytes > SmallBytes && _held + bytes > heldMax))
             return Moment;
         var wait = isUpload
-            ? Take(ref client.UploadsPaid, Math.Max(bytes, UploadBytesMin), UploadPerSecond, UploadBurst, now)
-            : Take(ref client.DownloadsPaid, bytes, DownloadPerSecond, DownloadBurst, now);
+            ? Take(client.Uploads, TicksOf(Math.Max(bytes, UploadBytesMin), UploadPerSecond), now)
+            : Take(client.Downloads, TicksOf(bytes, DownloadPerSecond), now);
         if (wait is null)
             (client.Held, _held) = (client.Held + bytes, _held + bytes);
         return wait;
@@ -110,10 +111,8 @@ sealed class AddressLimits
     /// <inheritdoc cref="TryOpen" path="/returns"/>
     public static TimeSpan? TryCreate(Client client, string bucket, int perHour, TimeSpan now)
     {
-        var paid = (client.CreationsPaid ??= []).GetValueOrDefault(bucket);
-        var wait = Take(ref paid, new TimeSpan(Hour.Ticks / perHour), Hour, now);
-        client.CreationsPaid[bucket] = paid;
-        return wait;
+        (client.Creations ??= []).TryAdd(bucket, TokenBucket.OfTicks(Hour));
+        return Take(client.Creations[bucket], Hour.Ticks / perHour, now);
     }
 
     /// <param name="heldBytes">The sum of the request's bodies.</param>
@@ -132,18 +131,12 @@ sealed class AddressLimits
         return new IPAddress(bytes);
     }
 
-    static TimeSpan? Take(ref TimeSpan paid, long units, long perSecond, long burst, TimeSpan now)
-        => Take(ref paid, Moment * units / perSecond, Moment * burst / perSecond, now);
+    static long TicksOf(long units, long perSecond) => (Moment * units / perSecond).Ticks;
 
-    /// <param name="paid">The time at which the whole burst is available again.</param>
-    static TimeSpan? Take(ref TimeSpan paid, TimeSpan cost, TimeSpan burst, TimeSpan now)
-    {
-        var next = (paid > now ? paid : now) + cost;
-        if (next - now > burst)
-            return next - now - burst;
-        paid = next;
-        return null;
-    }
+    static TokenBucket BucketOf(long burst, long perSecond) => TokenBucket.OfTicks(new(TicksOf(burst, perSecond)));
+
+    static TimeSpan? Take(TokenBucket bucket, long ticks, TimeSpan now)
+        => bucket.TryTake(ticks, now) ? null : bucket.TimeUntil(ticks);
 
     void CountRequests(Client client, Target target, int more)
     {
@@ -162,8 +155,8 @@ sealed class AddressLimits
         _nextCleanup = now + (10 * Moment);
         foreach (var (host, client) in _clients)
         {
-            if (client.Open == 0 && client.RequestsPaid <= now && client.UploadsPaid <= now
-                && client.DownloadsPaid <= now && client.CreationsPaid?.Values.Any(paid => paid > now) != true)
+            if (client.Open == 0 && client.Requests.IsFull(now) && client.Uploads.IsFull(now)
+                && client.Downloads.IsFull(now) && client.Creations?.Values.All(one => one.IsFull(now)) != false)
                 _clients.Remove(host);
         }
     }
@@ -175,9 +168,11 @@ sealed class AddressLimits
     {
         internal int Open;
         internal long Held;
-        internal TimeSpan RequestsPaid, UploadsPaid, DownloadsPaid;
+        internal readonly TokenBucket Requests = BucketOf(RequestBurst, RequestsPerSecond);
+        internal readonly TokenBucket Uploads = BucketOf(UploadBurst, UploadPerSecond);
+        internal readonly TokenBucket Downloads = BucketOf(DownloadBurst, DownloadPerSecond);
 
         /// <summary>By bucket, since each relay has its own rate.</summary>
-        internal Dictionary<string, TimeSpan>? CreationsPaid;
+        internal Dictionary<string, TokenBucket>? Creations;
     }
 }

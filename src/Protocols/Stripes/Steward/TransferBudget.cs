@@ -6,19 +6,15 @@ namespace QuilActors.Protocols.Stripes;
 /// still repaired.</summary>
 sealed class TransferBudget(StorageTuning tuning, Instant start)
 {
-    Instant _updated = start;
-    double _bytes;
+    readonly TokenBucket _bytes = TokenBucket.Empty(
+        tuning.Rate, Math.Min(tuning.Rate * tuning.RoundInterval.TotalSeconds, tuning.BatchBytes), start.SinceOrigin);
 
-    public bool HasBytes => _bytes >= 0;
+    public bool HasBytes => _bytes.Tokens >= 0;
 
     /// <summary>How long it takes to pay off the debt.</summary>
-    public TimeSpan Wait => TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, -_bytes) * 1_000 / tuning.Rate));
+    public TimeSpan Wait => TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, -_bytes.Tokens) * 1_000 / tuning.Rate));
 
-    public void Refill(Instant now)
-    {
-        var burst = Math.Min(tuning.Rate * tuning.RoundInterval.TotalSeconds, tuning.BatchBytes);
-        (_bytes, _updated) = (Math.Min(burst, _bytes + (tuning.Rate * (now - _updated).TotalSeconds)), now);
-    }
+    public void Refill(Instant now) => _bytes.Refill(now.SinceOrigin);
 
-    public void Spend(long bytes) => _bytes -= bytes;
+    public void Spend(long bytes) => _bytes.Spend(bytes);
 }

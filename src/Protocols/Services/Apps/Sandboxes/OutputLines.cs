@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -20,11 +21,10 @@ sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.
     const int TailCharsMax = 1 << 20, WordBytesMax = 256;
 
     readonly Queue<string> _tail = [];
+    readonly TokenBucket _allowance = new(BytesPerSecond, BurstBytes);
     byte[] _line = new byte[Math.Min(LineBytesMax, lineBytesMax)];
     int _length, _tailChars;
     long _dropped;
-    double _allowance = BurstBytes;
-    TimeSpan _refilled;
 
     public bool IsDropping => _dropped > 0;
 
@@ -51,10 +51,8 @@ sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.
     public void AddLine(string line, TimeSpan now)
     {
         Refill(now);
-        var cost = Math.Max(line.Length, LineCostMin);
-        if (!IsDropping && _allowance >= cost)
+        if (!IsDropping && _allowance.TryTake(CostOf(line), now))
         {
-            _allowance -= cost;
             deliver(line);
             return;
         }
@@ -68,9 +66,7 @@ sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.
     /// <summary>Dropping ends once a second's allowance has accrued, so it is reported at most that often.</summary>
     public void Refill(TimeSpan now)
     {
-        _allowance = Math.Min(BurstBytes, _allowance + (now - _refilled).TotalSeconds * BytesPerSecond);
-        _refilled = now;
-        if (_allowance >= BytesPerSecond)
+        if (_allowance.Refill(now) >= BytesPerSecond)
             EndDropping();
     }
 
@@ -80,6 +76,8 @@ sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.
             EndLine(now);
         EndDropping();
     }
+
+    static int CostOf(string line) => Math.Max(line.Length, LineCostMin);
 
     /// <summary>Counts the lines that will be dropped without decoding them.</summary>
     ReadOnlySpan<byte> SkipToTail(ReadOnlySpan<byte> output, TimeSpan now)
@@ -118,7 +116,7 @@ sealed class OutputLines(Action<string> deliver, int lineBytesMax = OutputLines.
                 + $"{BytesPerSecond / LineCostMin} lines or {BytesPerSecond >> 10} KiB per second");
         }
         _tailChars = 0;
-        for (_dropped = 0; _tail.TryDequeue(out var line); _allowance -= Math.Max(line.Length, LineCostMin))
+        for (_dropped = 0; _tail.TryDequeue(out var line); _allowance.Spend(CostOf(line)))
             deliver(line);
     }
 }
