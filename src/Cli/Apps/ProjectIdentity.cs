@@ -1,8 +1,7 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
 
@@ -10,8 +9,6 @@ namespace QuilActors.Cli.Apps;
 /// </summary>
 static partial class ProjectIdentity
 {
-    static readonly TimeSpan GitTimeMax = TimeSpan.FromSeconds(30);
-
     /// <summary>The parts in which the URLs of one repository differ.</summary>
     [GeneratedRegex(@"^\w+://|^[^/]*@|(?<=^\w+://)[^/]*@|(\.git)?/*$")]
     private static partial Regex Decoration();
@@ -64,17 +61,5 @@ static partial class ProjectIdentity
 
     /// <returns>Null if it fails, or Git is missing.</returns>
     static string? Git(string folder, params string[] words)
-    {
-        try
-        {
-            var start = new ProcessStartInfo("git", ["-C", folder, .. words])
-            { RedirectStandardOutput = true, RedirectStandardError = true };
-            return Process.RunAndCaptureText(start, GitTimeMax) is { ExitStatus.ExitCode: 0 } done
-                ? done.StandardOutput.Trim() : null;
-        }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
-        {
-            return null;
-        }
-    }
+        => Programs.TryRun(new("git", ["-C", folder, .. words])) is (0, var output, _) ? output.Trim() : null;
 }

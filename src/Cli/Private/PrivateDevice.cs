@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using QuilActors.Client.Private;
 using QuilActors.Host.Setup;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Private;
 
@@ -45,12 +45,10 @@ static class PrivateDevice
     {
         var start = PassphraseOptions.ShellOf(command);
         start.Environment[KeyVariable] = key;
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync(cancel);
-        await process.WaitForExitAsync(cancel);
-        return process.ExitCode == 0 && Uri.TryCreate(output.Trim(), UriKind.Absolute, out var url) && !url.IsFile ? url
+        var (exitCode, output, _) = await Programs.RunAsync(start, cancel, input: null);
+        return exitCode == 0 && Uri.TryCreate(output.Trim(), UriKind.Absolute, out var url) && !url.IsFile ? url
             : throw new CliException(ExitCode.Failed, "NoGrant",
-                $"the grant command has given no URL, and has ended with exit code {process.ExitCode}",
+                $"the grant command has given no URL, and has ended with exit code {exitCode}",
                 $"it must print a presigned URL for a PUT of the key in {KeyVariable}, and succeed");
     }
 }

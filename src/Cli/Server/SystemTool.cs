@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Server;
 
@@ -7,7 +8,7 @@ namespace QuilActors.Cli.Server;
 static class SystemTool
 {
     /// <summary>After <c>su</c> without a login shell, root's own path lacks the <c>sbin</c> folders.</summary>
-    public const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    public const string SearchPath = Programs.SystemPath;
 
     /// <returns>Its standard output.</returns>
     /// <exception cref="CliException">It failed.</exception>
@@ -15,17 +16,11 @@ static class SystemTool
     {
         try
         {
-            using var nothing = File.OpenNullHandle();
-            var run = await Process.RunAndCaptureTextAsync(new ProcessStartInfo(words[0], words[1..])
-            {
-                StandardInputHandle = nothing,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                WorkingDirectory = "/",
-                Environment = { ["PATH"] = SearchPath },
-            }, cancel);
-            return run.ExitStatus.ExitCode == 0 ? run.StandardOutput.Trim()
-                : throw Failed(words, $"exit code {run.ExitStatus.ExitCode}\n{run.StandardError.Trim()}");
+            var start = new ProcessStartInfo(words[0], words[1..])
+            { WorkingDirectory = "/", Environment = { ["PATH"] = SearchPath } };
+            var run = await Programs.RunAsync(start, cancel);
+            return run.ExitCode == 0 ? run.Output.Trim()
+                : throw Failed(words, $"exit code {run.ExitCode}\n{run.Error.Trim()}");
         }
         catch (Win32Exception e)
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using QuilActors.Protocols.Services.Alerts;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Host.Alerts;
 
@@ -16,28 +17,16 @@ static class ProgramHook
     {
         var start = new ProcessStartInfo(
             program ?? throw new SendException("quil.dns.hook is not set on every server"), update.Add);
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         start.Environment.Clear();
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         start.Environment["QUIL_DNS_NAMES"] = string.Join(' ', update.Hook.Names);
         start.Environment["QUIL_DNS_REMOVE"] = string.Join(' ', update.Remove);
         start.Environment["QUIL_DNS_TTL"] = $"{update.Hook.TtlSeconds}";
         start.Environment["QUIL_DNS_CREDENTIAL"] = update.Hook.Credential;
-        using var process = Process.Start(start)!;
-        try
-        {
-            process.StandardInput.Close();
-            var outputs = await Task.WhenAll(
-                ReadStartAsync(process.StandardError, cancel), ReadStartAsync(process.StandardOutput, cancel));
-            await process.WaitForExitAsync(cancel);
-            var said = update.Hook.Credential is [_, ..] secret ? outputs[0].Replace(secret, "***") : outputs[0];
-            if (process.ExitCode != 0)
-                throw new SendException($"{program} exited with code {process.ExitCode}: {said.Trim()}");
-        }
-        finally
-        {
-            process.Kill(entireProcessTree: true);
-        }
+        var (exitCode, _, output) = await Programs.RunAsync(start, cancel, charsMax: OutputCharsMax);
+        var said = update.Hook.Credential is [_, ..] secret ? output.Replace(secret, "***") : output;
+        if (exitCode != 0)
+            throw new SendException($"{program} exited with code {exitCode}: {said.Trim()}");
     }
 
     /// <summary>A program cannot list its records, so this asks the machine's resolver.</summary>
@@ -57,13 +46,5 @@ static class ProgramHook
                 return [];
             }
         }
-    }
-
-    static async Task<string> ReadStartAsync(StreamReader output, CancellationToken cancel)
-    {
-        var text = new char[OutputCharsMax];
-        var length = await output.ReadBlockAsync(text, cancel);
-        await output.BaseStream.CopyToAsync(Stream.Null, cancel);
-        return new(text, 0, length);
     }
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Apps;
 
@@ -30,14 +30,11 @@ static class PhpExtensions
         ["zip"] = "libzip-dev",
     };
 
-    static readonly TimeSpan QueryTimeMax = TimeSpan.FromSeconds(30);
-
     public static List<string> Missing(LocalTools tools, IReadOnlyList<string> wanted)
     {
         if (wanted is [] || tools.PathOf("php") is not { } php)
             return [.. wanted];
-        var start = new ProcessStartInfo(php, ["-m"]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        var loaded = Process.RunAndCaptureText(start, QueryTimeMax).StandardOutput.ToLowerInvariant()
+        var loaded = (Programs.TryRun(new(php, ["-m"]))?.Output ?? "").ToLowerInvariant()
             .Split('\n', StringSplitOptions.TrimEntries).Select(static name => name.Split(' ')[^1]);
         return [.. wanted.Except(loaded)];
     }

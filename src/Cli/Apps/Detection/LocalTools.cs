@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using QuilActors.Host.Setup;
 using QuilActors.Sandbox;
@@ -8,8 +7,6 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The programs of the machine that builds.</summary>
 sealed class LocalTools(string searchPath)
 {
-    static readonly TimeSpan QueryTimeMax = TimeSpan.FromSeconds(30);
-
     public bool Has(string program) => Programs.Find(program, searchPath).Any();
 
     /// <summary>The program's path without links; null if it is missing.</summary>
@@ -20,19 +17,8 @@ sealed class LocalTools(string searchPath)
     {
         if (Programs.Find(program, searchPath).FirstOrDefault() is not { } path)
             return null;
-        try
-        {
-            var start = new ProcessStartInfo(path, [program == "go" ? "version" : "--version"])
-            {
-                WorkingDirectory = Path.GetPathRoot(path),
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            return VersionDemand.NumberIn(Process.RunAndCaptureText(start, QueryTimeMax).StandardOutput.Split('\n')[0]);
-        }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
-        {
-            return null;
-        }
+        var start = new ProcessStartInfo(path, [program == "go" ? "version" : "--version"])
+        { WorkingDirectory = Path.GetPathRoot(path) };
+        return Programs.TryRun(start) is { } run ? VersionDemand.NumberIn(run.Output.Split('\n')[0]) : null;
     }
 }

@@ -57,12 +57,7 @@ sealed class BuildShell(string folder, Action<string> say)
     /// <summary>Runs a command that is only a question, and so stays out of the log.</summary>
     /// <returns>Its output; null if it has failed.</returns>
     public async Task<string?> AskAsync(string command, CancellationToken cancel)
-    {
-        var start = StartInfo(command);
-        start.RedirectStandardError = true;
-        var result = await Process.RunAndCaptureTextAsync(start, cancel);
-        return result.ExitStatus.ExitCode == 0 ? result.StandardOutput : null;
-    }
+        => await Programs.RunAsync(StartInfo(command), cancel) is (0, var output, _) ? output : null;
 
     public async Task<bool> SucceedsAsync(string command, CancellationToken cancel)
         => await AskAsync(command, cancel) is not null;
