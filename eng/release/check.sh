@@ -3,7 +3,7 @@
 # README's first example. Then the package is installed, run and purged, and the user runs the README's process app, private chat
 # and partitions, and an app with a volume.
 # Finally, the package's node builds and runs a Dockerfile and a stack from `git push`.
-# Before all that, check-testkit.sh tests the NuGet packages.
+# Before all that, check-packages.sh tests the NuGet packages.
 # It needs the .NET SDK, root, debootstrap and /dev/fuse, and uses its own network namespace.
 #   eng/release/check.sh DIR    SYSTEMS="trixie bookworm"
 set -euo pipefail
@@ -178,7 +178,7 @@ if [ "${1:-}" = --step ]; then
 fi
 [ -f "${1:-}/SHA256SUMS" ] || { echo "usage: $0 DIR, where eng/release.sh has filled DIR" >&2; exit 2; }
 (cd "$1" && sha256sum --check --quiet SHA256SUMS)
-"$(dirname "$0")/check-testkit.sh" "$1"
+"$(dirname "$0")/check-packages.sh" "$1"
 work=$(mktemp -d)
 trap 'rm -rf --one-file-system "$work"' EXIT
 for system in ${SYSTEMS:-trixie bookworm}; do
