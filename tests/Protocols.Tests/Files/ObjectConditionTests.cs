@@ -13,25 +13,26 @@ public class ObjectConditionTests
 
     static ObjectCondition NoneMatch(params string[] tags) => new() { NoneMatch = tags };
 
-    public static TheoryData Conditions => new TheoryData<ObjectCondition, ConditionVerdict, ConditionVerdict>
-    {
-        { ObjectCondition.None, ConditionVerdict.Holds, ConditionVerdict.Holds },
-        { Match(ETag), ConditionVerdict.Holds, ConditionVerdict.Missing },
-        { Match("*"), ConditionVerdict.Holds, ConditionVerdict.Missing },
-        { Match("other"), ConditionVerdict.Fails, ConditionVerdict.Missing },
-        { Match("other", ETag), ConditionVerdict.Holds, ConditionVerdict.Missing },
-        { Match(""), ConditionVerdict.Fails, ConditionVerdict.Missing },
-        { NoneMatch("*"), ConditionVerdict.Fails, ConditionVerdict.Holds },
-        { NoneMatch(ETag), ConditionVerdict.Fails, ConditionVerdict.Holds },
-        { NoneMatch("other"), ConditionVerdict.Holds, ConditionVerdict.Holds },
-        { new() { Size = 7 }, ConditionVerdict.Holds, ConditionVerdict.Missing },
-        { new() { Size = 8 }, ConditionVerdict.Fails, ConditionVerdict.Missing },
-        { new() { Modified = At(5_000) }, ConditionVerdict.Holds, ConditionVerdict.Missing },
-        { new() { Modified = At(6_000) }, ConditionVerdict.Fails, ConditionVerdict.Missing },
-        { new() { UnmodifiedSince = At(5_000) }, ConditionVerdict.Holds, ConditionVerdict.Holds },
-        { new() { UnmodifiedSince = At(4_999) }, ConditionVerdict.Fails, ConditionVerdict.Holds },
-        { Match(ETag) with { Size = 8 }, ConditionVerdict.Fails, ConditionVerdict.Missing },
-    };
+    public static IEnumerable<object[]> Conditions
+        => new TheoryData<ObjectCondition, ConditionVerdict, ConditionVerdict>
+        {
+            { ObjectCondition.None, ConditionVerdict.Holds, ConditionVerdict.Holds },
+            { Match(ETag), ConditionVerdict.Holds, ConditionVerdict.Missing },
+            { Match("*"), ConditionVerdict.Holds, ConditionVerdict.Missing },
+            { Match("other"), ConditionVerdict.Fails, ConditionVerdict.Missing },
+            { Match("other", ETag), ConditionVerdict.Holds, ConditionVerdict.Missing },
+            { Match(""), ConditionVerdict.Fails, ConditionVerdict.Missing },
+            { NoneMatch("*"), ConditionVerdict.Fails, ConditionVerdict.Holds },
+            { NoneMatch(ETag), ConditionVerdict.Fails, ConditionVerdict.Holds },
+            { NoneMatch("other"), ConditionVerdict.Holds, ConditionVerdict.Holds },
+            { new() { Size = 7 }, ConditionVerdict.Holds, ConditionVerdict.Missing },
+            { new() { Size = 8 }, ConditionVerdict.Fails, ConditionVerdict.Missing },
+            { new() { Modified = At(5_000) }, ConditionVerdict.Holds, ConditionVerdict.Missing },
+            { new() { Modified = At(6_000) }, ConditionVerdict.Fails, ConditionVerdict.Missing },
+            { new() { UnmodifiedSince = At(5_000) }, ConditionVerdict.Holds, ConditionVerdict.Holds },
+            { new() { UnmodifiedSince = At(4_999) }, ConditionVerdict.Fails, ConditionVerdict.Holds },
+            { Match(ETag) with { Size = 8 }, ConditionVerdict.Fails, ConditionVerdict.Missing },
+        };
 
     [Theory]
     [MemberData(nameof(Conditions))]

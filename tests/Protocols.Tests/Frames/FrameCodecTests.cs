@@ -88,7 +88,7 @@ public sealed class FrameCodecTests
             }));
     }
 
-    public static TheoryData SyncMessages => new TheoryData<SyncMessage>(
+    public static IEnumerable<object[]> SyncMessages => new TheoryData<SyncMessage>(
         new StatusRequest(new SyncStatus(Hash(1), 0, Hash(2), 5, Hash(3), Hash(4), 9)),
         new StatusReply(new SyncStatus(Hash(1), 0, Hash(2), 5, Hash(3), Hash(4), 9)),
         new GetSelectors(Hash(1), [1, 2, 3]),

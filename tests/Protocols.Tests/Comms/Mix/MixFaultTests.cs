@@ -9,7 +9,7 @@ public sealed class MixFaultTests
 {
     readonly MixNetwork _net = new();
 
-    public static TheoryData Steps => new TheoryData<LetterKind>(
+    public static IEnumerable<object[]> Steps => new TheoryData<LetterKind>(
         LetterKind.Ticket, LetterKind.Roster, LetterKind.Commitment, LetterKind.Deal, LetterKind.Coin,
         LetterKind.Sketch, LetterKind.Mask, LetterKind.Input, LetterKind.Voucher, LetterKind.Echo, LetterKind.Layer);
 
