@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Rehearses docs/operations/recovery.md#scheduled-backups with one node, an app with a volume, and MinIO on loopback. The node is
-destroyed after a rotation, and the words restore it from the bucket. It needs boto3 and /dev/fuse.
+"""Rehearses docs/operations/recovery.md#scheduled-backups with one node, an app with a volume, and MinIO on loopback.
+The node is destroyed after a rotation, and the words restore it from the bucket. It needs boto3 and /dev/fuse.
 
     eng/backups.py      MINIO=minio  MEBIBYTES=20 (in the volume); see databases/network.py for the other variables
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Shows that the volume campaign fails without each guard of docs/internals/databases.md#extents. It builds a copy of the last
-commit once, in which the variable QUIL_WITHOUT switches off one guard."""
+"""Shows that the volume campaign fails without each guard of docs/internals/databases.md#extents. It builds a
+copy of the last commit once, in which the variable QUIL_WITHOUT switches off one guard."""
 import argparse
 import os
 import subprocess

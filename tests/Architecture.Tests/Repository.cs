@@ -16,7 +16,8 @@ static partial class Repository
     public static IEnumerable<SourceFile> CSharp => Files.Where(f => f.Path.EndsWith(".cs", StringComparison.Ordinal));
 
     public static string[] Projects { get; } =
-        [.. Directory.GetDirectories(Path.Combine(Root, "src")).Select(d => Path.GetFileName(d)!).Order()];
+        [.. Directory.GetDirectories(Path.Combine(Root, "src")).Where(d => Directory.GetFiles(d, "*.csproj") is not [])
+            .Select(d => Path.GetFileName(d)!).Order()];
 
     public static string AssemblyOf(string project) => project == "Cli" ? "quil" : $"QuilActors.{project}";
 
