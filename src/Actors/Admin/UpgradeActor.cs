@@ -61,7 +61,7 @@ sealed class UpgradeActor : ReceiveActor
 
     void Record(int level)
     {
-        if (_isRecording || level <= _status.Level)
+        if (_isRecording || level <= _status.Chain)
             return;
         _isRecording = true;
         Background.Pipe(() => _ports.RequireLevel(level), Self, success: () => new Recorded(level, null),
@@ -108,7 +108,7 @@ sealed class UpgradeActor : ReceiveActor
             .Where(static member => member.State is not (MemberState.Left or MemberState.Kicked))
             .Select(async member => new MemberLevelView(names.NameOrAddress(member.Address), member.Address,
                 member.PublicKey, $"{member.State}", await SupportedByAsync(member.PublicKey, peers))));
-        var level = _status.Level;
+        var level = _status.Chain;
         return new UpgradeView(level, ChainLevel.Highest, standing.TargetLevel > level,
             [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)]);
     }

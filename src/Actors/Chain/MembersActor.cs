@@ -161,7 +161,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _state = StateOf(Own);
         RenewBarrier();
         TellShards(head);
-        if (head.State.Level > LevelStatus.Of(Context.System).Level)
+        if (head.State.Level > LevelStatus.Of(Context.System).Chain)
             Context.System.EventStream.Publish(new LevelReached(head.State.Level));
         if (IsRecent(head))
         {

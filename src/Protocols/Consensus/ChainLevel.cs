@@ -36,6 +36,10 @@ static class ChainLevel
     /// <summary>The records of apps that version 0.7.0 does not know.</summary>
     public const int Defaults = 9;
 
+    /// <summary>The services write the formats of this level even while the chain is lower, and do not work with a
+    /// member that lacks it.</summary>
+    public const int Floor = Integrity;
+
     public const int Highest = Defaults;
 
     /// <summary>A level is encoded in one byte.</summary>
