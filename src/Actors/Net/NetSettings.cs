@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Net;
@@ -29,6 +30,9 @@ sealed record NetSettings
 
     /// <summary>Whether a protocol may be used with a peer. It is asked for every message, from any thread.</summary>
     internal Func<PeerId, string, bool> Allows { get; init; } = static (_, _) => true;
+
+    /// <summary>The level that a peer must announce before it gets the members' protocols.</summary>
+    internal int MemberLevel { get; init; } = ChainLevel.Initial;
 
     /// <summary>Null unless this node is a member.</summary>
     internal BlockLinkSettings? BlockLinks { get; init; }

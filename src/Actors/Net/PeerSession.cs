@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
@@ -14,7 +15,7 @@ namespace QuilActors.Actors.Net;
 /// streams use the oldest connection.</summary>
 sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable, IHasBriefTurns
 {
-    const string Elsewhere = "the peer runs elsewhere now";
+    const string Elsewhere = "the peer runs elsewhere now", NoStream = "connection takes no more streams";
     const string NotAllowed = "the peer is revoked, or too few members are reachable to rule that out";
 
     readonly NetState _state;
@@ -30,6 +31,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     readonly IdleStreams _idle = new();
     readonly InboundLimits _limits = new();
     readonly BlockLinks? _links;
+    readonly LevelGate _gate;
 
     IdentifyInfo _identified = new();
     ulong _recordSequence;
@@ -41,6 +43,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     long _lastRequest, _requestBytes;
     long? _oldestId;
     int _attached, _looks;
+    bool _missesLevel;
 
     internal PeerSession(NetState state, PeerId peer, IActorRef manager, PeerActivity ear)
     {
@@ -48,6 +51,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         _peer = peer;
         _manager = manager;
         _activity = ear;
+        _gate = new LevelGate(state.Settings);
         _random = NodeChance.Of(Context.System).Random.Fork("net/" + peer);
         _since = Clock.Now(Context.System);
         Receive<Attach>(OnAttach);
@@ -56,7 +60,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         Receive<PushIdentify>(_ => Push());
         Receive<ConnectionProbeDue>(_ => OnProbeDeadline());
         Receive<DuplicateKeyReported>(OnDuplicateKey);
-        Receive<PingTick>(_ => Ping());
+        Receive<LevelOverdue>(_ => ReleaseHeld());
+        Receive<PingTick>(_ => OnPingTick());
         Receive<PingReturned>(_ => OnPong());
         Receive<ProbePeer>(_ =>
         {
@@ -112,6 +117,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     {
         // A failed request frees its buffer, which a link must no longer read.
         Dispose();
+        foreach (var open in _gate.EndWait().OfType<OpenChannel>())
+            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, "connection lost"));
         foreach (var connection in _connections.All)
             connection.Close("session ended");
         foreach (var pending in _requests.Values.Where(one => !one.Sender.Equals(Self)))
@@ -196,6 +203,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         if (_connections.All.Count > 1)
             return;
         AskIdentify(connection);
+        if (_gate.IsWaiting)
+            Timers.StartSingleTimer(nameof(LevelOverdue), new LevelOverdue(), OlderMembers.Grace);
         Timers.StartPeriodicTimer(
             nameof(PingTick), new PingTick(), TimeSpan.FromSeconds(1), NetLimits.PingInterval);
     }
@@ -275,11 +284,38 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
             info = info with { SignedRecord = null };
         _identified = received.IsPush ? _identified.With(info) : info;
         TellInfo();
+        _gate.OnIdentified(_identified.Protocols ?? []);
+        if (_gate.IsOpen)
+            ReleaseHeld();
         _limits.IsVisitor = _state.IsForeign(_peer) || _identified.Protocols?.Contains(Visitors.Marker) == true;
         if (_limits.IsVisitor)
             return;
         Context.System.EventStream.Publish(
             new PeerIdentified(_peer, _identified.Agent ?? "", _identified.Protocols ?? []));
+    }
+
+    /// <summary>Handles the messages that waited for the peer's level, or refuses them if it is too low.</summary>
+    void ReleaseHeld()
+    {
+        Timers.Cancel(nameof(LevelOverdue));
+        foreach (var message in _gate.EndWait())
+        {
+            if (message is HeldRequest held) SendHeld(held.Number, held.Request);
+            else if (message is InboundRequest request) OnInboundRequest(request);
+            else if (message is InboundFrame frame) OnInboundFrame(frame);
+            else OnOpenChannel((OpenChannel)message);
+        }
+    }
+
+    void SendHeld(long number, SendRequest request)
+    {
+        // After its deadline, the sender may have reused the request's buffer.
+        if (!_requests.TryGetValue(number, out var pending))
+            return;
+        if (RefusalOf(request.ProtocolId) is { } refusal)
+            OnRequestEnded(new RequestEnded(number, null, refusal));
+        else if (!TrySendOnStream(number, request, pending))
+            OnRequestEnded(new RequestEnded(number, null, NoStream));
     }
 
     bool TryTakeRecord(ReadOnlySpan<byte> envelope)
@@ -296,6 +332,15 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         if (Oldest is { } oldest && _identified.Protocols?.Contains(IdentifyInfo.PushId) == true)
             oldest.OpenStream([IdentifyInfo.PushId],
                 stream => new OneWriteSink(stream, _state.IdentifyFor(oldest.RemoteAddress, _peer)));
+    }
+
+    void OnPingTick()
+    {
+        // The identify message with the level may have been lost.
+        if (_missesLevel && Oldest is { } oldest)
+            AskIdentify(oldest);
+        _missesLevel = false;
+        Ping();
     }
 
     void Ping()
@@ -322,7 +367,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     {
         var number = ++_lastRequest;
         var bytesMax = request.Rest.IsEmpty ? NetLimits.RequestBytesPerPeerMax : NetLimits.BlockBytesPerPeerMax;
-        var fault = !Allows(request.ProtocolId) ? NotAllowed
+        var isHeld = _gate.Delays(request.ProtocolId);
+        var fault = !isHeld && RefusalOf(request.ProtocolId) is { } refusal ? refusal
             : request.Bytes > NetLimits.MessageBytesMax ? "request too long"
             : _requests.Count >= NetLimits.RequestsPerPeerMax ? "too many requests under way"
             : _requestBytes + request.Bytes > bytesMax ? "too many bytes under way"
@@ -330,7 +376,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         if (fault is null)
         {
             var pending = new Pending(sender, request.Bytes, StartSpan(ref request));
-            if (TrySendOnLink(number, request) || TrySendOnStream(number, request, pending))
+            if (isHeld ? _gate.TryHold(request.ProtocolId, new HeldRequest(number, request))
+                : TrySendOnLink(number, request) || TrySendOnStream(number, request, pending))
             {
                 InspectedActors.Of(Context.System).CountPeerRequest();
                 _requests.Add(number, pending);
@@ -338,7 +385,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
                 Timers.StartSingleTimer(number, new RequestLate(number), request.Deadline);
                 return;
             }
-            fault = "connection takes no more streams";
+            fault = NoStream;
         }
         sender.Tell(new RequestFailed(_peer, fault));
     }
@@ -418,10 +465,12 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
 
     void OnInboundRequest(InboundRequest request)
     {
+        if (_gate.TryHold(request.Protocol.Id, request))
+            return;
         // The peer may have been revoked since it opened the stream.
-        if (!Allows(request.Protocol.Id))
+        if (RefusalOf(request.Protocol.Id) is { } refusal)
         {
-            request.Call.Reset(NotAllowed);
+            request.Call.Reset(refusal);
             return;
         }
         if (request.Protocol.Id == BlockLinkLimits.ProtocolId)
@@ -460,9 +509,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
 
     void OnInboundFrame(InboundFrame inbound)
     {
-        if (!Allows(inbound.Protocol.Id))
+        if (_gate.TryHold(inbound.Protocol.Id, inbound))
+            return;
+        if (RefusalOf(inbound.Protocol.Id) is { } refusal)
         {
-            inbound.Stream.Reset(NotAllowed);
+            inbound.Stream.Reset(refusal);
             return;
         }
         // A replacement handler needs the channel from its start. The peer reopens a channel that is reset.
@@ -482,9 +533,11 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
 
     void OnOpenChannel(OpenChannel open)
     {
-        if (!open.ProtocolIds.All(Allows))
+        if (open.ProtocolIds.Any(id => _gate.TryHold(id, open)))
+            return;
+        if (open.ProtocolIds.Select(RefusalOf).FirstOrDefault(static one => one is not null) is { } refusal)
         {
-            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, NotAllowed));
+            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, refusal));
             return;
         }
         var existing = _channels.Find(c => !c.Closing && c.Serves(open.ProtocolIds));
@@ -504,7 +557,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
             }) == true)
             _channels.Add(channel);
         else
-            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, "connection takes no more streams"));
+            open.Owner.Tell(new ChannelFailed(_peer, open.ProtocolIds, NoStream));
     }
 
     void OnChannelReady(ChannelReady ready)
@@ -548,7 +601,15 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         Pump(channel);
     }
 
-    bool Allows(string protocolId) => _state.Settings.Allows(_peer, protocolId);
+    bool Allows(string protocolId) => RefusalOf(protocolId) is null;
+
+    string? RefusalOf(string protocolId)
+    {
+        if (!_gate.Blocks(protocolId))
+            return _state.Settings.Allows(_peer, protocolId) ? null : NotAllowed;
+        _missesLevel = true;
+        return LevelGate.TooOld;
+    }
 
     void Pump(OutboundChannel channel)
     {
@@ -586,6 +647,10 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     sealed record SweepIdleStreams;
 
     sealed record BlockLinkTick;
+
+    sealed record LevelOverdue;
+
+    sealed record HeldRequest(long Number, SendRequest Request);
 
     sealed class Pending(IActorRef sender, int bytes, TraceSpan? span)
     {

@@ -23,6 +23,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
@@ -53,6 +54,7 @@ static class NodeSupervisor
                 Allows = (peer, protocol) => protocol == ports.Net.Discovery.ProtocolId
                     || (PeerProtocols.Allow(ring, peer, protocol)
                         && (!PeerProtocols.NeedsMembership(protocol) || IsMember(peer))),
+                MemberLevel = ChainLevel.Floor,
                 SilentAfter = PeerHearing.LimitOf(TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
                 BlockLinks = new(IsMember, ports.RandomBytes, ports.Feed.BlockLinks),
             }, ports.Transport, ports.Identity), "net");

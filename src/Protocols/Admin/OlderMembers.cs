@@ -1,10 +1,9 @@
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>Finds the members whose program cannot work with this network: it does not support the chain's level, or
-/// it lacks the witness protocol, as release 205bd0d0 and earlier ones do.</summary>
+/// <summary>Finds the members whose program cannot work with this network, because it lacks the level of the
+/// services.</summary>
 sealed class OlderMembers
 {
     /// <summary>A node that is starting may be identified before it has registered all its protocols.</summary>
@@ -15,11 +14,10 @@ sealed class OlderMembers
     /// <param name="members">The connected members.</param>
     /// <param name="now">Monotonic.</param>
     /// <returns>Peer ids.</returns>
-    public HashSet<string> Find(IEnumerable<PeerView> members, TimeSpan now, int level = ChainLevel.Initial)
+    public HashSet<string> Find(IEnumerable<PeerView> members, TimeSpan now, int level)
     {
         _since = members
-            .Where(peer => peer.Agent.Length > 0 && (!peer.Protocols.Contains(WitnessRequest.ProtocolId)
-                || ChainLevel.AnnouncedBy(peer.Protocols) < level))
+            .Where(peer => peer.Agent.Length > 0 && ChainLevel.AnnouncedBy(peer.Protocols) < level)
             .ToDictionary(static peer => peer.Id, peer => _since.GetValueOrDefault(peer.Id, now));
         return [.. _since.Where(pair => now - pair.Value >= Grace).Select(static pair => pair.Key)];
     }

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Rollback;
 
@@ -64,14 +65,14 @@ public sealed class HealthModelTests
     }
 
     [Fact]
-    public void A_member_is_older_if_it_lacks_the_witness_protocol_for_longer_than_a_start_takes()
+    public void A_member_is_older_if_it_lacks_the_level_for_longer_than_a_start_takes()
     {
         var older = new OlderMembers();
         PeerView old = new() { Id = "old", Agent = "quilactors/0.1" }, unidentified = new() { Id = "unidentified" };
         var starting = old with { Id = "starting" };
-        Assert.Empty(older.Find([old, starting, unidentified], Minute));
-        Assert.Equal(["old"], older.Find(
-            [old, starting with { Protocols = [WitnessRequest.ProtocolId] }, unidentified], 2 * Minute));
+        Assert.Empty(older.Find([old, starting, unidentified], Minute, ChainLevel.Floor));
+        var started = starting with { Protocols = [ChainLevel.ProtocolId(ChainLevel.Floor)] };
+        Assert.Equal(["old"], older.Find([old, started, unidentified], 2 * Minute, ChainLevel.Floor));
     }
 
     [Fact]

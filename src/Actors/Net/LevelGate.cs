@@ -1,0 +1,44 @@
+using QuilActors.Protocols.Consensus;
+
+namespace QuilActors.Actors.Net;
+
+/// <summary>Keeps the members' protocols from a peer that has not announced <see cref="NetSettings.MemberLevel"/>. A
+/// starting peer announces its level late, so those messages first wait, in their order.</summary>
+sealed class LevelGate(NetSettings settings)
+{
+    public const string TooOld = "the peer runs a release that is too old for this one";
+
+    const int HeldMax = 1024;
+
+    /// <summary>Null once the wait has ended.</summary>
+    List<object>? _held = [];
+
+    public bool IsOpen { get; private set; } = settings.MemberLevel == ChainLevel.Initial;
+
+    public bool IsWaiting => !IsOpen && _held is not null;
+
+    public bool Blocks(string protocolId) => !IsOpen && protocolId != settings.Discovery.ProtocolId
+        && PeerProtocols.AudienceOf(protocolId) == PeerAudience.Members;
+
+    public bool Delays(string protocolId) => Blocks(protocolId) && _held is { Count: < HeldMax };
+
+    /// <returns>False if the message is to be handled or refused now.</returns>
+    public bool TryHold(string protocolId, object message)
+    {
+        if (!Delays(protocolId))
+            return false;
+        _held!.Add(message);
+        return true;
+    }
+
+    public void OnIdentified(IEnumerable<string> protocols)
+        => IsOpen = ChainLevel.AnnouncedBy(protocols) >= settings.MemberLevel;
+
+    /// <returns>The messages that were held.</returns>
+    public List<object> EndWait()
+    {
+        var held = _held ?? [];
+        _held = null;
+        return held;
+    }
+}
