@@ -134,8 +134,8 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
     internal async Task<int> LevelAsync(CancellationToken cancel)
     {
         var answer = await ask(Call.Of(Call.Inner, TableTransaction.GetLevel, []).Idempotent(), cancel);
-        // A leader that lacks this operation is below the levels that gateways ask for.
-        return answer.Code == Refusal.NoAction ? 0 : (int)answer.Open()["Level"]!;
+        // A leader of the previous level answers with the level of its chain.
+        return Math.Max(ChainLevel.Floor, (int)answer.Open()["Level"]!);
     }
 
     async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)

@@ -77,7 +77,7 @@ sealed class ReporterActor : ReceiveActor, IWithTimers
             return;
         var (feed, self) = (_node.Ports.Feed, _node.Ports.Identity.PublicKey);
         (feed.IsDrained, feed.AlertIssues) = (rows.IsDrained(self), [.. rows.Issues(Now)]);
-        _tenure = table.Leader == self && table.Rows?.Level >= AlertService.Level ? _tenure ?? new() : null;
+        _tenure = table.Leader == self && table.Rows is not null ? _tenure ?? new() : null;
         _hasCallFailed &= _tenure is not null;
         _survey.HasTable = table.Leader is not null && !_hasCallFailed;
         _survey.HasChannels = rows.Channels is not [];

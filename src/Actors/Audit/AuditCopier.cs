@@ -1,10 +1,8 @@
 using Akka.Actor;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -60,8 +58,6 @@ sealed class AuditCopier : ReceiveActor, IWithTimers
 
     void Plan(bool isFetch, Bytes32? only = null)
     {
-        if (LevelStatus.Of(_system).Level < ChainLevel.Resilience)
-            return;
         Background.Pipe(_peers.MembersAsync, Self, failure: _ => new Planned([], isFetch),
             success: members => new Planned([.. members.Where(IsWanted)], isFetch));
 

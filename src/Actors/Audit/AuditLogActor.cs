@@ -1,11 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Audit;
@@ -98,11 +96,7 @@ sealed class AuditLogActor : ReceiveActor, IWithTimers
         if (!_isLoaded)
             await LoadAsync();
         await AppendAsync();
-        var records = _trail.Take(_id.Kind);
-        // The level is not known at once after a start, but a log with rows has reached it.
-        if (_end.Batch == 0 && LevelStatus.Of(_system).Level < ChainLevel.Safety)
-            return;
-        foreach (var batch in records.Chunk(AuditBatch.RecordsMax))
+        foreach (var batch in _trail.Take(_id.Kind).Chunk(AuditBatch.RecordsMax))
             _unwritten.Enqueue(batch);
         await AppendAsync();
     }

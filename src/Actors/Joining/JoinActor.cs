@@ -79,7 +79,7 @@ sealed class JoinActor : ReceiveActor, IWithTimers
 
     void OnMembers(MemberStanding standing)
     {
-        _canReadNames = standing.Level >= JoinService.Level && standing.CurrentKeys.Contains(_ports.Identity.PublicKey);
+        _canReadNames = standing.CurrentKeys.Contains(_ports.Identity.PublicKey);
         Schedule(new NamesDue());
     }
 

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Net;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
@@ -54,7 +55,8 @@ sealed record MemberSurvey(MemberStanding Standing, PeerList Peers, IReadOnlyDic
             throw Conflict("on an open market, each operator decides who is a member",
                 "use `quil shard admit` and `quil shard recover`, as in docs/operations/members.md");
         }
-        if (Standing.Level < JoinService.Level)
+        // Below this level, the chain takes no changes of keys.
+        if (Standing.Level < ChainLevel.Safety)
         {
             throw Conflict("the network's upgrade is not finished",
                 "run `quil upgrade finish`, or for a lost member see docs/operations/recovery.md");

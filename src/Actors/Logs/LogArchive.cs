@@ -2,11 +2,9 @@ using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
@@ -45,8 +43,6 @@ sealed class LogArchive(ActorSystem system, ServicesSettings node)
 
     /// <summary>Why the journal has failed; null if it works.</summary>
     public string? Problem { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    public bool IsEnabled => LevelStatus.Of(system).Level >= ChainLevel.Longevity;
 
     public long Now => Clock.Now(system).UnixMilliseconds;
 

@@ -50,7 +50,7 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
 
     void OnTick()
     {
-        if (_isFlushQueued || !_archive.IsEnabled || !(LacksApps || _archive.Own.HasNews(_archive.Now)))
+        if (_isFlushQueued || !(LacksApps || _archive.Own.HasNews(_archive.Now)))
             return;
         _isFlushQueued = true;
         Self.Tell(new FlushLogs());
@@ -66,8 +66,6 @@ sealed class LogStoreActor : ReceiveActor, IWithTimers
     /// <param name="change">Is given null while the disk is nearly full.</param>
     async Task<bool> TryChangeAsync(Func<LogStore?, Task?> change)
     {
-        if (!_archive.IsEnabled)
-            return false;
         var (store, hasRoom) = (_archive.Store, !HealthModel.IsLow(_ports.Admin.Disk()));
         try
         {

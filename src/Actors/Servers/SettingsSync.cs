@@ -1,7 +1,6 @@
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Wire;
 
@@ -38,8 +37,6 @@ sealed class SettingsSync(ISettingsFiles files, AskTable table, Bytes32 self, Fu
     {
         if (pairs.Count == 0)
             return;
-        if (!state.IsSupported)
-            throw TableTransaction.LevelTooLow(SettingsService.Level, SettingsService.Subject);
         var network = state.Settings ?? throw new Refusal(Refusal.Unavailable, $"{files.Name}: {Applied.Problem}");
         var change = new SettingsChange(new Dictionary<string, string>(), files.Parse(pairs, network));
         SettingsCalls.Read(await table(SettingsCalls.Change(change), cancel));
@@ -70,7 +67,7 @@ sealed class SettingsSync(ISettingsFiles files, AskTable table, Bytes32 self, Fu
         try
         {
             var own = files.Read();
-            if (state.IsSupported && (state.Settings is null || own.Unsent is not null))
+            if (state.Settings is null || own.Unsent is not null)
             {
                 var values = own.SharedValues();
                 var changes = (own.Unsent ?? []).Distinct().ToDictionary(static path => path, values.GetValueOrDefault);

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
@@ -42,7 +41,6 @@ sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
 sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
 {
     readonly Hub _hub;
-    readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly Counter<long> _dropped;
     readonly TableClient _table = new(Context.Parent);
     readonly Dictionary<long, CancellationTokenSource> _calls = [];
@@ -106,20 +104,19 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
     /// <summary>The flush message queues after everything in the mailbox, which therefore forms one batch.</summary>
     void Input<T>(Action<T> take) => Receive<T>(message =>
     {
-        SetTimeAndLevel();
+        SetTime();
         take(message);
         if (!_isFlushAsked)
             Self.Tell(new FlushDue());
         _isFlushAsked = true;
     });
 
-    void SetTimeAndLevel() => (_hub.Now, _hub.Steady, _hub.Level)
-        = (Clock.Agreed(Context.System), Context.System.Scheduler.MonotonicClock, _level.Level);
+    void SetTime() => (_hub.Now, _hub.Steady) = (Clock.Agreed(Context.System), Context.System.Scheduler.MonotonicClock);
 
     void Flush()
     {
         _isFlushAsked = false;
-        SetTimeAndLevel();
+        SetTime();
         _hub.Flush();
         if (_isTicking != _hub.IsIdle)
             return;

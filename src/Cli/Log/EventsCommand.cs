@@ -20,7 +20,7 @@ static class EventsCommand
         var command = Verb.Ask(context, "events", What, async (parsed, admin, print, cancel) =>
         {
             var wanted = string.Join(',', parsed.GetValue(types)!);
-            // Scripts of earlier releases read the stream.
+            // Scripts read the stream.
             if (print.IsTable && context.TerminalWidth is not null && wanted.Length == 0 && !parsed.GetValue(stream))
             {
                 Print(context, parsed, print, await admin.CallAsync(AlertRoutes.ListEvents, cancel));

@@ -118,23 +118,10 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
             await run.CallAsync("DeleteAccessKey", key.AsObject());
         foreach (var name in ServiceRun.Items((await run.CallAsync("ListUserPolicies", In(run, [])))["PolicyNames"]))
             await run.CallAsync("DeleteUserPolicy", In(run, new() { ["PolicyName"] = $"{name}" }));
-        foreach (var group in await ListIfOfferedAsync(run, "ListGroupsForUser", "Groups"))
+        foreach (var group in await run.AllAsync("ListGroupsForUser", "Groups", In(run, [])))
             await run.CallAsync("RemoveUserFromGroup", In(run, new() { ["GroupName"] = $"{group["GroupName"]}" }));
-        foreach (var policy in await ListIfOfferedAsync(run, "ListAttachedUserPolicies", "AttachedPolicies"))
+        foreach (var policy in await run.AllAsync("ListAttachedUserPolicies", "AttachedPolicies", In(run, [])))
             await run.CallAsync("DetachUserPolicy", In(run, new() { ["PolicyArn"] = $"{policy["PolicyArn"]}" }));
         await run.DoAsync("DeleteUser", In(run, []), "deleted");
-    }
-
-    /// <summary>A leader of an earlier release has neither groups nor managed policies.</summary>
-    async Task<List<JsonNode>> ListIfOfferedAsync(ServiceRun run, string action, string field)
-    {
-        try
-        {
-            return await run.AllAsync(action, field, In(run, []));
-        }
-        catch (CliException refused) when (refused.Message == Refusal.UnknownAction(action).Message)
-        {
-            return [];
-        }
     }
 }

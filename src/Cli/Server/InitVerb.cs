@@ -98,7 +98,7 @@ sealed class InitVerb(CliContext context)
         findings.AddRange(Preflight.Overrides(settings, ServerSetup.Load(settings)));
         if (stored is null && settings.Revision == ServerSettings.New && File.Exists(GenesisFile))
         {
-            findings.Add(Finding.Warning("settings", "this home has none, as after the restore of a backup of 0.5.0",
+            findings.Add(Finding.Warning("settings", "this home has none, as after a restore that lacked them",
                 "check `quil server settings` afterwards, and repeat missing ones such as quil.apps.outbound"));
         }
         var isKnownDomain = settings.Domain == stored?.Domain;

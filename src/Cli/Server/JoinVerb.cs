@@ -106,7 +106,7 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
         var before = DateTimeOffset.UtcNow;
         var (theirs, profile) = await home.CheckAsync(cancel);
         var clock = Preflight.Clock("the network", before, theirs, DateTimeOffset.UtcNow);
-        return profile is null ? [clock] : [clock, .. SpeedCheck.ToRun(profile, DelaySpeed.MeasureCarefully)];
+        return [clock, .. SpeedCheck.ToRun(profile, DelaySpeed.MeasureCarefully)];
     }
 
     Task FollowAsync(AdminClient admin, CancellationToken cancel)

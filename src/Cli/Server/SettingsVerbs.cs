@@ -10,8 +10,6 @@ static class SettingsVerbs
 
     const int FailuresMax = 90;
 
-    const string NotShared = "each server has its own settings until you run `quil upgrade finish`";
-
     public static Command Show(CliContext context) => Verb.Ask(context, "settings",
         "Show the shared settings, and where a server differs", async (_, admin, print, cancel)
             => Print(print, await admin.CallAsync(ServerRoutes.GetSettings, cancel)));
@@ -49,14 +47,12 @@ static class SettingsVerbs
         }
         catch (CliException e) when (e.ExitCode is ExitCode.NotFound or ExitCode.Conflict)
         {
-            // It was started before the upgrade of the package, or is part of a cluster.
+            // It was started before the setup, or is part of a cluster.
             context.Complain($"warning: the running node shares no settings: {e.Message}");
             return;
         }
         var view = await FollowAsync(context, parsed, admin, Concerns, cancel);
-        if (!view.IsShared && hasChanges && view.Servers.Count > 1)
-            context.Complain($"warning: {NotShared}; repeat this command on the others");
-        foreach (var server in view.Servers.Where(one => view.IsShared && Concerns(one)))
+        foreach (var server in view.Servers.Where(Concerns))
         {
             if (StateOf(server, view) is { } state)
                 context.Complain($"warning: {server.Name} {state}");
@@ -75,7 +71,7 @@ static class SettingsVerbs
         {
             view = await admin.CallAsync(ServerRoutes.GetSettings, cancel);
             var servers = view.Servers.Where(concerns).ToList();
-            var isPending = view.IsShared && servers.Exists(one => one.IsReachable && (one.Usage is null
+            var isPending = servers.Exists(one => one.IsReachable && (one.Usage is null
                 || one.Usage.Settings?.Revision < view.Revision || one.Usage.Settings?.RestartWaits is not null));
             if (view.Restarting is not { } name || !(isPending || servers.Exists(one => one.Name == name)))
                 return isPending && ++idlePolls < IdlePollsMax ? "waiting for the servers ..." : null;
@@ -99,7 +95,7 @@ static class SettingsVerbs
     };
 
     static void Print(Printer print, SharedSettingsView view)
-        => print.One(view, ServerJson.Default.SharedSettingsView, !view.IsShared ? [("not shared", NotShared)] :
+        => print.One(view, ServerJson.Default.SharedSettingsView,
         [
             .. view.Values.Where(static one => one.Key != SharedPaths.Roots).Select(static one => (one.Key, one.Value)),
             .. view.Servers.Select(one => (one.Name, StateOf(one, view) ?? "runs with these settings")),

@@ -21,8 +21,6 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
         var question = new AccessQuestion(Input.Parse(input), services.Account);
         var call = new Call(Call.Inner, AccessQuestion.Operation, question.User ?? Call.Root, "", input);
         var answer = await services.AskAsync(call with { Context = AccessQuestion.Client }, cancel);
-        if (answer.Code == Refusal.NoAction)
-            throw new Refusal(Refusal.NoAction, "the leader runs an earlier release; upgrade all members first");
         var found = answer.Open();
         if (found["Signer"] is not { } principal)
             return answer.Output;

@@ -182,8 +182,9 @@ sealed class AdminPipeline(
         var dashboardUrl = http.Request.IsHttps ? $"https://{http.Request.Host}" : localUrl;
         var caller = AdminCaller.Of(http);
         var (token, expires) = caller.Token is { } issuer
-            && await IssuedTokens!.TryIssueLinkAsync(issuer, http.RequestAborted) is { } shared
-                ? (shared, time.GetUtcNow() + DashboardLinks.Lifetime) : Guard.Tokens.Issue(caller);
+            ? (await IssuedTokens!.IssueLinkAsync(issuer, http.RequestAborted),
+                time.GetUtcNow() + DashboardLinks.Lifetime)
+            : Guard.Tokens.Issue(caller);
         return new DashboardLinkView(
             $"{dashboardUrl}/#token={token}", token, new Instant(expires.UtcTicks));
     }

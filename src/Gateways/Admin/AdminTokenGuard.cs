@@ -25,13 +25,11 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
     /// <inheritdoc cref="DashboardLinks.SessionKey"/>
     public byte[] SessionKey => DashboardLinks.SessionKey(services.Account);
 
-    /// <returns>The secret of a link for all members; null until the upgrade to their level is finished.</returns>
-    public async Task<string?> TryIssueLinkAsync(AdminToken issuer, CancellationToken cancel)
+    /// <returns>The secret of a link for all members.</returns>
+    public async Task<string> IssueLinkAsync(AdminToken issuer, CancellationToken cancel)
     {
         var secret = DashboardLinks.NewSecret(services.Account, RandomNumberGenerator.GetBytes);
         var answer = await services.AskAsync(AdminTokenCalls.AddLink(AdminToken.HashOf(secret), issuer.Hash), cancel);
-        if (answer.Code is Refusal.NoAction or Refusal.Invalid)
-            return null;
         answer.Open();
         return secret;
     }

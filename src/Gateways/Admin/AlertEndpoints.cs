@@ -37,8 +37,7 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
         var local = await context.Actors.Files.Ask<LocalTable>(new GetLocalTable(), context.AskTimeout);
         var current = local.Leader is null ? null : (await new TableClient(context.Actors.Files).ReadAsync()).View;
         return new(new(current?.Rows ?? local.Rows?.Rows ?? Protocols.Os.Table.Rows.Empty, context.Services!.Account,
-            null, RandomNumberGenerator.GetBytes, RowJson.Of)
-        { Level = local.Rows?.Level ?? 0 });
+            null, RandomNumberGenerator.GetBytes, RowJson.Of));
     }
 
     static AdminHandler Bind<T>(AdminRoute<T> route, Func<HttpContext, Task<T>> handle) => route.Handle(async http =>
@@ -171,7 +170,6 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
     async Task<Answer> CallAsync(HttpContext http, Call call)
         => await context.Services!.AskAsync(call, http.RequestAborted) switch
         {
-            { Code: Refusal.NoAction } => throw TableTransaction.LevelTooLow(AlertService.Level, AlertService.Feature),
             { IsRefusal: true } refused => throw new Refusal(refused.Code, refused.Message),
             var answer => answer,
         };

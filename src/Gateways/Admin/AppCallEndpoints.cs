@@ -39,11 +39,9 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         var build = AdminCaller.Of(http).Build;
         if (build is not null)
             query = new(name) { Cursor = query.Cursor, Limit = query.Limit };
-        var page = context.Actors.Logs is { IsEnabled: true } archive
+        var page = context.Actors.Logs is { } archive
             ? await new LogQueries(archive).ReadLinesAsync(serial, query)
             : await apps.Client.ReadLogsAsync(query, http.RequestAborted);
-        // Members of 0.4.0 ignore this filter.
-        page = page with { Lines = [.. page.Lines.Where(line => query.IsOfService(line.Text))] };
         // A service of a failed deploy has lines, although the app does not have it.
         if (query is { Service: { } service, Cursor: null } && page is { Lines: [], HasMore: false })
             ServiceTargets.Require(service, ServiceTargets.SourcesOf(await AppRequests.FindAsync(context, http, apps)));

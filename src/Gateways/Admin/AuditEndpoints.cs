@@ -1,10 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Audit;
-using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -35,8 +32,6 @@ sealed class AuditEndpoints(AdminContext context) : ICommandPalette
     }
 
     Task<T> AskAsync<T>(HttpContext http, object request)
-        => context.Actors.Audit is { } trail && LevelStatus.Of(context.System).Level >= ChainLevel.Safety
-            ? trail.Actor.Ask<T>(request, AnswerMax, http.RequestAborted)
-            : throw new AdminException(
-                409, AdminErrors.Conflict, TableTransaction.LevelTooLow(ChainLevel.Safety, "the audit log").Message);
+        => context.Actors.Audit is { } trail ? trail.Actor.Ask<T>(request, AnswerMax, http.RequestAborted)
+            : throw new AdminException(409, AdminErrors.Conflict, "this node keeps no audit log");
 }

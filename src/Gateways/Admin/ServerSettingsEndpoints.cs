@@ -24,7 +24,7 @@ sealed class ServerSettingsEndpoints(AdminContext context)
         var values = (state.Settings?.Values.Where(static one => one.Value.Text is not null) ?? [])
             .OrderBy(static one => one.Key, StringComparer.Ordinal)
             .ToDictionary(static one => one.Key, static one => one.Value.Text!);
-        return new(state.IsSupported, state.Settings?.Revision ?? 0, values, state.Restart?.Name, servers);
+        return new(IsShared: true, state.Settings?.Revision ?? 0, values, state.Restart?.Name, servers);
     }
 
     async Task<SharedSettingsView> ChangeAsync(HttpContext http)

@@ -1,9 +1,8 @@
 using QuilActors.Actors.Logs;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Logs;
-using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -24,8 +23,8 @@ sealed class StoredLogEndpoints(AdminContext context) : ICommandPalette
         AppCallRoutes.ReadMetrics.Handle(context, MetricsAsync),
     ];
 
-    LogArchive Archive => context.Actors.Logs is { IsEnabled: true } archive ? archive
-        : throw TableTransaction.LevelTooLow(ChainLevel.Longevity, "the history of logs and usage");
+    LogArchive Archive => context.Actors.Logs
+        ?? throw new Refusal(Refusal.Invalid, "this node keeps no history of logs and usage");
 
     /// <summary>The filters that all logs have.</summary>
     public static AppLogQuery QueryOf(HttpContext http, string app) => new(app)

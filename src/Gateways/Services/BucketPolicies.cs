@@ -8,7 +8,7 @@ namespace QuilActors.Gateways.Services;
 static class BucketPolicies
 {
     /// <summary>Validates a client's document and returns the <see cref="StoredPolicy"/> for it. Only a policy that
-    /// favors named users or depends on the chain level needs the table.</summary>
+    /// favors named users needs the table.</summary>
     /// <exception cref="Refusal">It is invalid, or the table is unavailable.</exception>
     public static async Task<string> PrepareAsync(
         string document, string bucket, ServicesClient? services, CancellationToken cancel)
@@ -18,9 +18,6 @@ static class BucketPolicies
         DenyCheck.Require(policy.Rules.Statements, account, "MalformedPolicy");
         if (services is null)
             return document;
-        // An earlier program would treat a policy that it cannot parse as absent.
-        if (policy.Rules.NewFeature is var (level, feature))
-            await services.RequireLevelAsync(level, feature, cancel);
         return policy.Rules.Statements.Any(one => one.Principals is { Favors: true } set && set.Named.Any())
             ? new StoredPolicy(document, await services.AccessVersionAsync(cancel)).Encode() : document;
     }
@@ -32,8 +29,6 @@ static class BucketPolicies
         var input = Answer.Utf8(new JsonObject { ["Queue"] = queueArn, ["Bucket"] = BucketPolicy.ArnOf(bucket) });
         var answer = await services.AskAsync(
             ServicesClient.CallOf(user, Call.Inner, QueuePolicies.CheckEvents, input), cancel);
-        // A leader that lacks this operation has no queue policies.
-        if (answer.Code != Refusal.NoAction)
-            answer.Open();
+        answer.Open();
     }
 }

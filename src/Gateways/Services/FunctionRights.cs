@@ -33,8 +33,7 @@ static class FunctionRights
             return own;
         var answer = await services.AskAsync(Call.Of(
             FunctionService.Service, FunctionService.ExportPermissions, new() { ["FunctionName"] = resource }), cancel);
-        return answer.Code is FunctionNames.NotFound or Refusal.NoAction
-            ? default : FunctionPermissions.Decide(answer.Open(), request);
+        return answer.Code == FunctionNames.NotFound ? default : FunctionPermissions.Decide(answer.Open(), request);
     }
 
     /// <summary>A bucket may be set to invoke a function that the caller may invoke, or that permits the bucket.

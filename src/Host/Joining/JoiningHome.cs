@@ -57,14 +57,14 @@ sealed class JoiningHome
     string KeyFile => Node?.KeyFile ?? Path.Combine(_layout.Home, PendingKeyName);
 
     /// <summary>Changes nothing, here or in the network.</summary>
-    /// <returns>The network's time, and its profile unless the member's release is too old to tell it.</returns>
+    /// <returns>The network's time and profile.</returns>
     /// <exception cref="Refusal">The token is not valid, or no member could serve it.</exception>
     /// <exception cref="SetupException">This program cannot read the network's genesis.</exception>
-    public async Task<(DateTimeOffset Time, ConsensusProfile? Profile)> CheckAsync(CancellationToken cancel)
+    public async Task<(DateTimeOffset Time, ConsensusProfile Profile)> CheckAsync(CancellationToken cancel)
     {
         var grant = await PresentAsync(new(_token.Bytes, false, []), cancel);
         return (DateTimeOffset.FromUnixTimeMilliseconds(grant.Now),
-            grant.Genesis is { } text ? Decode(() => GenesisFile.Parse(text).Profile) : null);
+            Decode(() => GenesisFile.Parse(grant.Genesis ?? "").Profile));
     }
 
     /// <exception cref="Refusal">The token is not valid, or no member could serve it.</exception>

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>The settings that the servers share, and how far each server follows them.</summary>
-/// <param name="IsShared">False until the network's upgrade is finished; each server then has its own.</param>
+/// <param name="IsShared">Always true.</param>
 /// <param name="Revision">Rises with each change.</param>
 /// <param name="Values">Those that are set, by path.</param>
 /// <param name="Restarting">The server that is restarting for them.</param>

@@ -23,7 +23,7 @@ sealed record ServerView(string Name, Bytes32 PublicKey, string Membership, bool
     /// <summary>The number of process apps and stacks that it runs; absent without a majority.</summary>
     public int? Apps { get; init; }
 
-    /// <summary>Absent if it does not answer, or runs 0.4.0.</summary>
+    /// <summary>Absent if it does not answer.</summary>
     public ServerUsage? Usage { get; init; }
 }
 
@@ -35,7 +35,7 @@ sealed record ServerView(string Name, Bytes32 PublicKey, string Membership, bool
 sealed record ServerUsage(
     int Cores, double? Load, long? FreeMemoryBytes, long FreeDiskBytes, long DiskBytes, string? Fault)
 {
-    /// <summary>Absent unless <c>quil server</c> has set it up, and before 0.6.0.</summary>
+    /// <summary>Absent unless <c>quil server</c> has set it up.</summary>
     public AppliedSettingsView? Settings { get; init; }
 
     /// <summary>Null if the bytes are malformed.</summary>

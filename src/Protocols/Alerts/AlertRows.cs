@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
@@ -17,9 +16,9 @@ sealed class AlertRows(TableTransaction tx)
 
     public DnsPlan? Dns => field ??= tx.Get<DnsPlan>(DnsPlan.Key);
 
-    /// <summary>The IPv6 addresses that a server may claim. A reporter of 0.6.0 would delete their records.</summary>
-    public string[] Claimable(IEnumerable<DnsRecord>? records) => tx.Level < ChainLevel.Integrity ? []
-        : [.. records?.Select(static one => one.Address) ?? [], .. Dns?.Former ?? []];
+    /// <summary>The IPv6 addresses that a server may claim.</summary>
+    public string[] Claimable(IEnumerable<DnsRecord>? records)
+        => [.. records?.Select(static one => one.Address) ?? [], .. Dns?.Former ?? []];
 
     public bool IsDrained(Bytes32 member) => DrainRules.Drained(tx).Contains(member);
 

@@ -16,7 +16,7 @@ sealed record ServerHealth(HealthIssue[] Issues, string[]? Addresses, bool HasPr
     public const int IssuesMax = 100, BytesMax = 1 << 20;
 
     /// <summary>The machine's IPv6 addresses, of which those count that DNS has already. Null if the operator has set
-    /// the addresses, and from a member of 0.6.0.</summary>
+    /// the addresses.</summary>
     public string[]? IPv6Candidates { get; init; }
 
     /// <summary>Null if the bytes are malformed.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -71,8 +70,8 @@ sealed class Desk
 
     internal MajorityDistance Distance { get; set; } = MajorityDistance.Unknown;
 
-    /// <summary>The final level of this node's chain.</summary>
-    internal int Level { get; set; } = ChainLevel.Highest;
+    /// <summary>The level of this node's services.</summary>
+    internal int Level { get; set; } = ChainLevel.Floor;
 
     /// <inheritdoc cref="RequestExecutor.ReadOnlyReason"/>
     internal string? ReadOnlyReason { get; set; }
@@ -177,8 +176,7 @@ sealed class Desk
     {
         _replica.OnTick();
         Transfer.OnTick();
-        // Followers of 0.4.0 would not hold back their calls.
-        _placement.RoundTrip = Level >= ChainLevel.Resilience ? Distance.Steady : null;
+        _placement.RoundTrip = Distance.Steady;
         _placement.OnTick();
         Reroute();
         UpdateExecutor();
@@ -212,7 +210,7 @@ sealed class Desk
                     Execute(leader, ticket, call);
                 else
                     _replica.Send(leader, new TableMessage.ForwardRequest(
-                        term, _replica.Leader!.Value.Timestamp, ticket, Encode(call)));
+                        term, _replica.Leader!.Value.Timestamp, ticket, Fields.Join(call.Write)));
             }
         }
         UpdateExecutor();
@@ -263,15 +261,6 @@ sealed class Desk
             Reply(ticket, answer);
         else
             _replica.Send(node, new TableMessage.ForwardResponse(_log.Term, ticket, Fields.Join(answer.Write)));
-    }
-
-    /// <summary>Earlier programs drop a call with fields that they do not know. The table may learn the level before
-    /// the chain does.</summary>
-    byte[] Encode(Call call)
-    {
-        var stored = _log.Rows[TableTransaction.LevelKey] is { } text
-            ? int.Parse(text, CultureInfo.InvariantCulture) : Level;
-        return Fields.Join((call with { Context = call.Context?.At(Math.Max(Level, stored)) }).Write);
     }
 
     /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>

@@ -30,7 +30,7 @@ sealed class RequestExecutor(
     Instant? _now;
     TimeSpan _steady;
     TimeSpan? _unknownSince;
-    int _level = ChainLevel.Initial;
+    int _level = ChainLevel.Floor;
 
     public static Answer OutcomeUnknown { get; } = new([.. UnknownMark], Refusal.Unavailable,
         "no majority of the members confirmed the request; it may or may not have been carried out");
@@ -55,20 +55,18 @@ sealed class RequestExecutor(
     /// <summary>The output of <see cref="OutcomeUnknown"/>. Other refusals have none.</summary>
     static ReadOnlySpan<byte> UnknownMark => """{"Reason":"OutcomeUnknown"}"""u8;
 
-    /// <summary>Leaders up to 0.5.0 send only the text, and members up to 0.5.0 read only that.</summary>
-    public static bool IsOutcomeUnknown(Answer answer) => UnknownMark.SequenceEqual(answer.Output)
-        || answer.Message.StartsWith("no majority of the members confirmed the request;", StringComparison.Ordinal);
+    public static bool IsOutcomeUnknown(Answer answer) => UnknownMark.SequenceEqual(answer.Output);
 
     /// <summary>The level is stored, so that it does not fall under a later leader whose chain lags behind.</summary>
     public void RaiseLevel(int level)
     {
         var stored = lead.Rows[TableTransaction.LevelKey] is { } text
-            ? int.Parse(text, CultureInfo.InvariantCulture) : ChainLevel.Initial;
-        _level = Math.Max(level, stored);
-        if (level <= stored || level < ChainLevel.Deployments)
+            ? int.Parse(text, CultureInfo.InvariantCulture) : 0;
+        _level = Math.Max(_level, Math.Max(level, stored));
+        if (_level == stored)
             return;
         var tx = Begin(null);
-        tx.Put(TableTransaction.LevelKey, (long)level);
+        tx.Put(TableTransaction.LevelKey, (long)_level);
         Commit(tx, static _ => { });
     }
 

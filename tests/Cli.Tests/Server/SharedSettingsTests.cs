@@ -68,17 +68,10 @@ public sealed class SharedSettingsTests : IDisposable
     }
 
     [Fact]
-    public async Task An_upgrade_keeps_the_values_of_each_server_and_shows_the_difference()
+    public async Task The_first_sync_keeps_the_values_of_each_server_and_shows_the_difference()
     {
-        _table.Level = ChainLevel.Resilience;
         var first = Add(Plain with { Sets = [$"{Calls}=8"] });
         var second = Add((Plain with { Sets = [$"{Calls}=9"] }).EditedFrom(Plain, []));
-        await SettleAsync();
-        var refusal = await Assert.ThrowsAsync<Refusal>(() => first.SetAsync($"{Calls}=7"));
-        Assert.Contains("upgrade finish", refusal.Message);
-        Assert.Empty(_table.Rows.Under(""));
-
-        _table.Level = ChainLevel.Longevity;
         Assert.Equal(0, await SettleAsync());
         await first.SetAsync($"{Ports}=[2222]");
         await SettleAsync();

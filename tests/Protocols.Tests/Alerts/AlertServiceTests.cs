@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
@@ -15,12 +14,10 @@ public sealed class AlertServiceTests
 
     Rows _rows = Rows.Empty;
     long _now = 1_000;
-    int _level = ChainLevel.Highest;
 
     public AlertServiceTests() => Do(AlertCalls.AddChannel(Ops));
 
-    TableTransaction Table
-        => new(_rows, new(default, new byte[32]), _now, count => new byte[count], RowJson.Of) { Level = _level };
+    TableTransaction Table => new(_rows, new(default, new byte[32]), _now, count => new byte[count], RowJson.Of);
 
     bool IsDue => ChannelOutbox.Of(Table, Ops.Name).IsDue(Table, _now);
 
@@ -93,16 +90,6 @@ public sealed class AlertServiceTests
         Do(AlertCalls.Raise(Failed));
         Do(AlertCalls.EnableDns(new(DnsHook.Program, ["example.org"], 30, ""), []));
         Assert.Equal(AlertChannel.Prefix + Ops.Name, Assert.Single(PortableRows.Of(_rows)).Key);
-    }
-
-    [Fact]
-    public void Nothing_is_written_below_its_level()
-    {
-        _level = AlertService.Level - 1;
-        var tx = Table;
-        NetworkEvents.Raise(tx, Failed);
-        Assert.Empty(tx.Changes);
-        Assert.Throws<Refusal>(() => Do(AlertCalls.AddChannel(Ops with { Name = "other" })));
     }
 
     [Theory]

@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
@@ -117,18 +116,14 @@ public sealed class IncidentTests
     {
         var up = Up("n2") with { Health = Up("n2").Health! with { IPv6Candidates = ["2001:db8::1", "2001:db8::2"] } };
         DnsRecord[] records = [new("example.org", "2001:db8::2"), new("example.org", "2001:db8::9")];
-        Assert.Equal(["192.0.2.1"], ServingTracker.AtOnce([up], [], Claimable(ChainLevel.Longevity))[0].Addresses!);
+        var rows = new AlertRows(new(Rows.Empty, new(default, new byte[32]), null, size => new byte[size], RowJson.Of));
 
-        var claimed = ServingTracker.AtOnce([up], [], Claimable(ChainLevel.Integrity));
+        var claimed = ServingTracker.AtOnce([up], [], rows.Claimable(records));
         var returned = ServingTracker.AtOnce([up], ServingTracker.AtOnce([Silent], claimed));
 
         var plan = new DnsPlan(new(DnsHook.Program, ["example.org"], 30, ""), 1, returned, []);
         Assert.Equal(["192.0.2.1", "2001:db8::2"], plan.ToUpdate()!.Add);
         Assert.Equal([new("example.org", "2001:db8::9")], DnsView.Of(plan, records).Unmanaged!);
-
-        string[] Claimable(int level) => new AlertRows(
-            new(Rows.Empty, new(default, new byte[32]), null, size => new byte[size], RowJson.Of) { Level = level })
-            .Claimable(records);
     }
 
     static HealthIssue Warning(string check) => new(check, false, "cause", "remedy");

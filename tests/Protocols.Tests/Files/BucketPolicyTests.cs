@@ -105,16 +105,6 @@ public sealed class BucketPolicyTests
         Assert.Throws<Refusal>(() => rules.Checked("docs", Vocabulary.Policy, "{"));
     }
 
-    [Theory]
-    [InlineData(Ann, ",'Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}", false)]
-    [InlineData(Ann, ",'Condition':{'StringLike':{'s3:prefix':'${aws:UserName}/*'}}", true)]
-    [InlineData(Ann, ",'Condition':{'ForAnyValue:StringLike':{'s3:prefix':'a'}}", true)]
-    [InlineData(Ann, ",'Condition':{'StringLike':{'aws:userid':'a'}}", true)]
-    [InlineData("{'AWS':'arn:aws:iam::123456789012:role/r'}", "", true)]
-    [InlineData("{'AWS':'*','Service':[]}", "", true)]
-    public void What_the_previous_program_cannot_parse_needs_a_chain_level(string principal, string more, bool isNew)
-        => Assert.Equal(isNew, Parse("Deny", principal, more).Rules.NewFeature is not null);
-
     static BucketPolicy Parse(string effect, string principal, string more = "") => BucketPolicy.Parse(
         ($"{{'Statement':{{'Effect':'{effect}','Principal':{principal},'Action':'s3:*',"
             + $"'Resource':'arn:aws:s3:::docs/*'{more}}}}}").Replace('\'', '"'), "docs");

@@ -13,7 +13,6 @@ public sealed class CertificateServiceTests
 
     Rows _rows = Rows.Empty;
     long _now = 1_000 * Day;
-    int _level = CertificateService.Level;
 
     CertificateRow Row => Assert.Single(Watch(null).Changed);
 
@@ -81,13 +80,6 @@ public sealed class CertificateServiceTests
         var second = Watch(first.Revision);
         Assert.Equal((true, false), (first.HasMore, second.HasMore));
         Assert.Equal(40, first.Changed.UnionBy(second.Changed, row => row.Host).Count());
-    }
-
-    [Fact]
-    public void Nothing_is_ordered_while_an_earlier_release_may_lead()
-    {
-        _level--;
-        Assert.Contains("quil upgrade finish", Assert.Throws<Refusal>(() => Begin(First)).Message);
     }
 
     [Fact]
@@ -193,7 +185,7 @@ public sealed class CertificateServiceTests
 
     Answer Run(Call call)
     {
-        var tx = new TableTransaction(_rows, new(default, new byte[32]), _now, _ => [], RowJson.Of) { Level = _level };
+        var tx = new TableTransaction(_rows, new(default, new byte[32]), _now, _ => [], RowJson.Of);
         while (Alarms.TakeDue(tx) is var (kind, name))
             ServiceDispatcher.FireAlarm(tx, kind, name);
         var answer = ServiceDispatcher.Respond(tx, call);

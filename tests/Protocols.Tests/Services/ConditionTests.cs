@@ -16,7 +16,7 @@ public sealed class ConditionTests
 
     static readonly RequestContext Office = new("10.0.0.1", IsSecure: true), Home = new("192.0.2.1", IsSecure: false);
 
-    readonly TableWorld _world = new(3) { Level = 2 };
+    readonly TableWorld _world = new(3);
     readonly Caller _sqs;
     readonly TestUser _ann;
 
@@ -25,18 +25,6 @@ public sealed class ConditionTests
         _world.Run(10, () => _world.Leader is not null);
         (_sqs, _ann) = (new Caller(_world, "sqs"), new TestUser(_world, "Ann", "sts:*"));
         _sqs.Do("CreateQueue", new { QueueName = QueueUrl, tags = new { team = "blue" } });
-    }
-
-    [Theory]
-    [InlineData(Allow + FromOffice)]
-    [InlineData(Allow + ",'Condition':{}")]
-    [InlineData("'Effect':'Allow','NotAction':'iam:*','Resource':'*'")]
-    [InlineData("'Effect':'Allow','Action':'*','Resource':'arn:aws:s3:::b/${aws:username}/*'")]
-    [InlineData("'Effect':'Deny','Action':'*','Resource':'arn:aws:sqs:eu-west-1:*:q'")]
-    public void What_the_previous_program_cannot_evaluate_waits_for_the_upgrade(string statement)
-    {
-        Assert.Contains("quil upgrade finish", TryPut(statement).Message, StringComparison.Ordinal);
-        Put(statement);
     }
 
     [Fact]
@@ -55,11 +43,11 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public void An_allow_for_another_region_takes_effect_only_when_it_is_saved_after_the_upgrade()
+    public void An_allow_for_another_region_in_an_unmarked_policy_takes_effect_only_when_it_is_saved()
     {
         const string Regional = "'Effect':'Allow','Action':'*','Resource':'arn:aws:sqs:eu-west-1:*:q'";
-        TryPut(Regional).Open();
-        Upgrade();
+        Put(Regional);
+        _world.Store(tx => Users.Table.Save(tx, Users.Find(tx, "Ann")! with { AnyRegionPolicies = null }));
         _ann.Deny("kms:*");
         Assert.Equal((false, Ruling.Silent), (Sends(_ann.Use("sqs"), Office), AtGateway()));
         Put(Regional);
@@ -101,7 +89,6 @@ public sealed class ConditionTests
     [InlineData("'ForAllValues:StringEquals':{'kms:GrantOperations':'Decrypt'}", "")]
     public void A_key_policy_can_limit_grants(string condition, string code)
     {
-        Upgrade();
         var KeyId = CreateKey(Document(ToAnn("Allow") + ",'Condition':{" + condition + "}"));
         var grant = new { KeyId, GranteePrincipal = "Ann", Operations = "Decrypt" };
         Assert.Equal(code, _ann.Use("kms").Ask("CreateGrant", grant).Code);
@@ -152,19 +139,9 @@ public sealed class ConditionTests
     [InlineData("['s3:GetObject','s3:ListBucket']", "'StringLike':{'s3:prefix':'a*'}", true)]
     public void A_deny_that_needs_a_key_which_its_actions_lack_is_refused(string action, string test, bool isAccepted)
     {
-        Upgrade();
         var statement = $"'Effect':'Deny','Action':{action},'Resource':'*','Condition':{{{test}}}";
         Assert.Equal(isAccepted ? "" : "MalformedPolicyDocument", TryPut(statement).Code);
         Assert.Single(Policy.Parse(Document(statement)).Statements);
-    }
-
-    [Theory]
-    [InlineData("aws:TokenIssueTime")]
-    [InlineData("s3:ObjectCreationOperation")]
-    public void The_newest_keys_wait_for_level_5(string key)
-    {
-        Upgrade();
-        Assert.Contains("level 5", TryPut(Allow + ",'Condition':{'Null':{'" + key + "':true}}").Message);
     }
 
     [Theory]
@@ -225,21 +202,8 @@ public sealed class ConditionTests
     Answer TryPut(params string[] statements) => new Caller(_world, "iam")
         .Ask("PutUserPolicy", new { UserName = "Ann", PolicyName = "p", PolicyDocument = Document(statements) });
 
-    void Put(params string[] statements)
-    {
-        Upgrade();
-        TryPut(statements).Open();
-    }
+    void Put(params string[] statements) => TryPut(statements).Open();
 
     void SetQueuePolicy(string statement)
-    {
-        Upgrade();
-        _sqs.Do("SetQueueAttributes", new { QueueUrl, Attributes = new { Policy = Document(statement) } });
-    }
-
-    void Upgrade()
-    {
-        _world.Level = 3;
-        _world.Run(1);
-    }
+        => _sqs.Do("SetQueueAttributes", new { QueueUrl, Attributes = new { Policy = Document(statement) } });
 }

@@ -163,28 +163,6 @@ public sealed class IamTests
         own.Refuses("NoSuchEntity", "AttachUserPolicy", new { UserName, PolicyArn = forbidden.Replace("/", "/x/") });
     }
 
-    [Fact]
-    public void Below_level_3_only_what_the_previous_program_understands_is_written()
-    {
-        var iam = new Caller(new TableWorld(1) { Level = 2 }, "iam");
-        var old = new TestUser(iam.World, UserName, "kms:ListKeys");
-        (string Action, object Input)[] calls =
-        [
-            ("CreateGroup", new { GroupName }),
-            ("CreateUser", new { UserName = "bob", Path = "/a/" }),
-            ("TagUser", new { UserName, Tags = new { Key = "a" } }),
-            ("CreatePolicy", new { PolicyName = "p", PolicyDocument = Document("s3:*") }),
-            ("CreateRole", new { RoleName = "r", AssumeRolePolicyDocument = RoleTests.Trust("AWS", "*") }),
-            ("AttachUserPolicy", new { UserName, PolicyArn = QueueAccess }),
-        ];
-        Assert.All(calls, call => Assert.Contains("quil upgrade finish", iam.Ask(call.Action, call.Input).Message));
-        iam.World.Level = 3;
-        iam.World.Run(1);
-        Assert.All(calls, call => iam.Do(call.Action, call.Input));
-        old.Use("sqs").Do("ListQueues");
-        old.Use("kms").Do("ListKeys");
-    }
-
     Signer FindSigner() => Signer.Of(_iam.Node.Ask(Signer.Question(_iam.World.Account, _ann.KeyId)!))!;
 
     string CreatePolicy(string name)

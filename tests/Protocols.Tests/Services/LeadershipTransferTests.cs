@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services.Apps;
@@ -96,14 +95,12 @@ public sealed class LeadershipTransferTests
     }
 
     [Theory]
-    [InlineData(300, 200, ChainLevel.Resilience, false)]
-    [InlineData(18, 0, ChainLevel.Resilience, false)]
-    [InlineData(300, 50, ChainLevel.Safety, false)]
-    [InlineData(300, 50, ChainLevel.Resilience, true)]
-    public void The_leader_stays_for_a_small_gain_or_if_calls_could_fail(
-        int leaderMs, int othersMs, int level, bool isPauseLost)
+    [InlineData(300, 200, false)]
+    [InlineData(18, 0, false)]
+    [InlineData(300, 50, true)]
+    public void The_leader_stays_for_a_small_gain_or_if_calls_could_fail(int leaderMs, int othersMs, bool isPauseLost)
     {
-        var world = new TableWorld(3) { Level = level };
+        var world = new TableWorld(3);
         world.Run(10);
         var term = world.Leader.Log.Term;
         world.Nodes.Except([world.Leader]).First().Loses = one => isPauseLost && one is TableMessage.CallsPaused;

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
@@ -72,19 +73,29 @@ public sealed class QueueQuotaTests
     }
 
     [Fact]
-    public void Administration_continues_in_a_full_table_and_the_upgrade_frees_it_for_good()
+    public void Administration_and_queues_continue_in_a_full_table()
     {
-        _world.Level = ChainLevel.Stripes;
-        var ann = new TestUser(_world, "ann");
-        Assert.Equal(3, Fill(ann.Use("sqs"), "a"));
-        Assert.Equal(0, Fill(Root, "b"));
+        var (ann, tasks) = (new TestUser(_world, "ann"), new Caller(_world, "task"));
+        _world.Store(tx => tx.PutBytes("filler", new byte[3 * BodyBytes]));
+        tasks.Refuses(Refusal.OverLimit, "Submit", new { Data = "x" });
         ann.Deny("kms:*");
-        Assert.Empty(Root.Node.Log.Rows.Under("queue-usage/").Concat(Root.Node.Log.Rows.Under("level")));
-        _world.Level = ChainLevel.Deployments;
-        Consume("a");
-        _world.Level = ChainLevel.Stripes;
+        Assert.Equal(5, Fill(ann.Use("sqs"), "a"));
+    }
+
+    [Fact]
+    public void The_stored_level_begins_at_the_floor_and_never_falls()
+    {
+        _world.Level = ChainLevel.Floor;
+        Assert.Equal((8, "8"), Levels());
+        _world.Level = ChainLevel.Defaults;
+        Assert.Equal((9, "9"), Levels());
+        _world.Level = ChainLevel.Floor;
+        _world.Run(1);
         Root.Node.Start();
-        Assert.Equal((3, 4), (Fill(ann.Use("sqs"), "a"), Fill(ann.Use("sqs"), "b")));
+        Assert.Equal((9, "9"), Levels());
+
+        (int, string) Levels() => ((int)new Caller(_world, Call.Inner).Do(TableTransaction.GetLevel)["Level"]!,
+            Encoding.ASCII.GetString(Root.Node.Log.Rows[TableTransaction.LevelKey]!));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
 
@@ -93,20 +93,18 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void Before_the_upgrade_a_full_table_takes_no_message_until_some_are_gone()
+    public void A_purge_leaves_no_rows_of_its_messages()
     {
-        _sqs.World.Level = ChainLevel.Stripes;
         Create("q");
         for (var i = 0; i < 400; i++)
             Send("x");
         for (var i = 0; i < 2; i++)
             Send(string.Concat(Enumerable.Repeat("😀", 1 << 18)));
-        _sqs.Refuses(Refusal.OverLimit, "SendMessage", new { QueueUrl, MessageBody = "x" });
         _sqs.Do("PurgeQueue", new { QueueUrl });
         _sqs.Skip(0);
         Send("new");
         Assert.Equal("new", Bodies());
-        Assert.InRange(_sqs.Node.Log.Rows.Count, 0, 12);
+        Assert.InRange(_sqs.Node.Log.Rows.Under("").Count(row => row.Key != TableTransaction.LevelKey), 0, 12);
     }
 
     [Fact]

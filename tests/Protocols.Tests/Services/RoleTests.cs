@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
@@ -148,12 +149,26 @@ public sealed class RoleTests
         scheduler.Do("CreateSchedule", schedule);
     }
 
-    [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
-    public void Credentials_that_stem_from_the_root_key_end_with_it(int level)
+    [Fact]
+    public void A_key_id_of_version_1_ends_with_the_root_key_that_its_role_names()
     {
-        var world = new TableWorld(1) { Level = level };
+        var world = new TableWorld(1);
+        var iam = new Caller(world, "iam");
+        iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = Trust("AWS", "*") });
+        world.Store(tx => Roles.Table.Save(tx, Roles.Table.Find(tx, RoleName)! with { RootKey = world.RootKey }));
+        var serial = Roles.Table.Find(iam.Node.Desk!.LocalRows, RoleName)!.Serial;
+        var id = KeyId(world.Account, "", $"{serial:x8}" + "7FFFFFFF" + "6162");
+        Assert.NotNull(Lookup());
+        world.RootKey++;
+        Assert.Null(Lookup());
+
+        Signer? Lookup() => Signer.Of(iam.Node.Ask(Signer.Question(world.Account, id)!));
+    }
+
+    [Fact]
+    public void Credentials_that_stem_from_the_root_key_end_with_it()
+    {
+        var world = new TableWorld(1);
         var (iam, root) = (new Caller(world, "iam"), new Caller(world, "sts"));
         var trust = Trust("AWS", "*");
         iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = trust });
@@ -162,7 +177,7 @@ public sealed class RoleTests
         var chained = As(root with { User = Lookup(own)!.User }, "next");
         world.RootKey++;
         world.Run(1);
-        Assert.Equal((false, false, level == 5), (Works(own), Works(chained), Works(ofUser)));
+        Assert.Equal((false, false, true), (Works(own), Works(chained), Works(ofUser)));
         Assert.Equal((true, false), (Works(As(root, RoleName)), Works(own)));
         var atStaleNode = root with { Context = new(null, IsSecure: true) { RootKey = world.RootKey - 1 } };
         Assert.Equal(Refusal.Denied, Assert.Throws<Refusal>(() => As(atStaleNode, RoleName)).Code);
@@ -196,14 +211,15 @@ public sealed class RoleTests
         }
     }
 
-    [Theory]
-    [InlineData(null, null)]
-    [InlineData(1_799_956_800_001, uint.MaxValue)]
-    public void The_longest_session_name_fits_into_both_versions_of_a_key_id(long? issued, uint? rootKey)
+    [Fact]
+    public void The_longest_session_name_fits_into_both_versions_of_a_key_id()
     {
-        var key = new TemporaryKeyId(7, 1_800_000_000_000, "+=,.@_-09AZ".PadLeft(64, 'z'));
-        key = key with { Issued = issued, RootKey = rootKey };
-        Assert.Equal(key, TemporaryKeyId.Decode(_iam.World.Account, key.Encode(_iam.World.Account)));
+        var account = _iam.World.Account;
+        var key = new TemporaryKeyId(7, 256_000, "+=,.@_-09AZ".PadLeft(64, 'z'));
+        var name = Convert.ToHexString(Encoding.ASCII.GetBytes(key.Session));
+        Assert.Equal(key, TemporaryKeyId.Decode(account, KeyId(account, "", "00000007" + "00000100" + name)));
+        key = key with { Expires = 1_800_000_000_000, Issued = 1_799_956_800_001, RootKey = uint.MaxValue };
+        Assert.Equal(key, TemporaryKeyId.Decode(account, key.Encode(account)));
     }
 
     [Fact]
@@ -213,8 +229,8 @@ public sealed class RoleTests
         Assert.Equal(key, Read("", "00000007" + "00000100" + "6162"));
         Assert.Equal(key with { Issued = 255_990, RootKey = 9 }, Read(" 2", "00000007000001000000000A00000009E230"));
 
-        TemporaryKeyId? Read(string version, string hex) => TemporaryKeyId.Decode(account, "ASQA" + Base32.Encode(
-            account.WithMac("temporary access key" + version, Convert.FromHexString(hex), 5)).ToUpperInvariant());
+        TemporaryKeyId? Read(string version, string hex)
+            => TemporaryKeyId.Decode(account, KeyId(account, version, hex));
     }
 
     [Fact]
@@ -232,4 +248,7 @@ public sealed class RoleTests
 
     Signer? Find(JsonObject assumed, TableWorld.Node? node = null) => Signer.Of((node ?? _iam.Node)
         .Ask(Signer.Question(_iam.World.Account, $"{assumed["Credentials"]!["AccessKeyId"]}")!));
+
+    static string KeyId(Account account, string version, string hex) => "ASQA" + Base32.Encode(
+        account.WithMac("temporary access key" + version, Convert.FromHexString(hex), 5)).ToUpperInvariant();
 }

@@ -164,15 +164,12 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void A_group_from_level_2_takes_tags_at_level_3_and_a_later_one_of_its_name_has_its_own()
+    public void A_group_takes_tags_and_a_later_one_of_its_name_has_its_own()
     {
-        var scheduler = new Caller(new TableWorld(1) { Level = 2 }, "scheduler");
+        var scheduler = new Caller(new TableWorld(1), "scheduler");
         var arn = $"{scheduler.Do("CreateScheduleGroup", new { Name })["ScheduleGroupArn"]}";
         var tagging = new { ResourceArn = arn, Tags = new { Key = "a", Value = "1" } };
         Assert.Equal("[]", Listed());
-        scheduler.Refuses(Refusal.Invalid, "TagResource", tagging);
-        scheduler.World.Level = 3;
-        scheduler.Skip(1);
         scheduler.Do("TagResource", tagging);
         Assert.Equal("""[{"Key":"a","Value":"1"}]""", Listed());
         scheduler.Do("DeleteScheduleGroup", new { Name });

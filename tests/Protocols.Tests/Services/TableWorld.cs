@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
@@ -75,6 +76,25 @@ sealed class TableWorld
         }
         Now = until?.Invoke() == true ? Now : end;
     }
+
+    /// <summary>Commits rows in a form that no call writes.</summary>
+    public void Store(Action<TableTransaction> change)
+    {
+        var isStored = false;
+        Leader.Do(desk =>
+        {
+            var lead = ReplicaOf(desk).LeaderState!;
+            var tx = new TableTransaction(lead.Rows, Account, Start.ToUnixTimeMilliseconds() + Now,
+                _bytes.Next, RowJson.Of);
+            change(tx);
+            lead.Propose(tx.Changes, tx.Rows, isConfirmed => isStored = isConfirmed);
+        });
+        Run(10, () => isStored);
+        Assert.True(isStored);
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_replica")]
+    static extern ref RaftReplica ReplicaOf(Desk desk);
 
     public sealed class Node(TableWorld world, Bytes32 key) : IDeskOutput
     {

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Ports;
 using QuilActors.TestKit;
@@ -204,14 +203,6 @@ public sealed class ScheduledBackupTests : IDisposable
         _sim.World.Nodes.ToList().ForEach(node => node.Crash(CrashMode.LoseUnsynced));
         _sim.RestoreBackup();
         Assert.Equal(TextOf(1), _sim.Get("1"));
-    }
-
-    [Fact]
-    public void A_network_that_an_older_release_can_read_gets_no_schedule()
-    {
-        _sim = new(holders: 0, level: ChainLevel.Safety);
-        Assert.Contains("quil upgrade finish", _sim.Storage<StorageRefused>(new ScheduleBackups(Daily)).Message);
-        Assert.Empty(Store.Files);
     }
 
     [Fact]

@@ -1,11 +1,8 @@
 using System.Text;
 using Akka.Actor;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
@@ -63,10 +60,6 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
 
     async Task<BackupStatusView> ScheduleAsync(BackupScheduleRequest change)
     {
-        if (LevelStatus.Of(system).Level < BackupService.Level)
-            throw TableTransaction.LevelTooLow(BackupService.Level, BackupService.Feature);
-        if (change.ReadEverySeconds is not null && LevelStatus.Of(system).Level < ChainLevel.Longevity)
-            throw TableTransaction.LevelTooLow(ChainLevel.Longevity, "--read-every");
         if (change.Target is null && (change.AccessKeyId ?? change.SecretAccessKey ?? change.Region) is not null)
             throw new Refusal(Refusal.Invalid, "name the target together with its credentials and region");
         var target = change.Target is null ? null

@@ -28,21 +28,6 @@ static class ConditionKeys
     /// <summary>Policies may test these, but no request has them.</summary>
     public static readonly string[] AlwaysAbsent = ["aws:MultiFactorAuthPresent", "aws:MultiFactorAuthAge"];
 
-    static readonly string[] Initial
-        = ["aws:username", "aws:principalarn", "aws:principalaccount", "aws:currenttime", "aws:epochtime"];
-
-    /// <summary>Those that bucket policies may use at every chain level.</summary>
-    public static readonly string[] InitialOfS3 =
-    [
-        .. Initial, "aws:sourceip", "aws:securetransport", "aws:referer", "aws:useragent",
-        "s3:prefix", "s3:delimiter", "s3:max-keys", "s3:versionid", "s3:if-match", "s3:if-none-match", "s3:x-amz-acl",
-        "s3:x-amz-copy-source", "s3:x-amz-metadata-directive", "s3:x-amz-storage-class", "s3:x-amz-content-sha256",
-        "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id", ObjectTag,
-    ];
-
-    /// <summary>Those that key policies may use at every chain level.</summary>
-    public static readonly string[] InitialOfKms = [.. Initial, "kms:calleraccount", EncryptionContext];
-
     static readonly FrozenSet<string> OfPrincipal =
     [
         "aws:username", "aws:userid", "aws:principalarn", "aws:principalaccount", "aws:principaltype", PrincipalTag,

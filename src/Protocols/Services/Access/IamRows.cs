@@ -2,8 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace QuilActors.Protocols.Services.Access;
 
-/// <summary>A user, group, role or managed policy. Properties that earlier releases lack are null until they are
-/// used.</summary>
+/// <summary>A user, group, role or managed policy. Optional properties are null until they are used.</summary>
 /// <param name="Serial">Distinguishes it from earlier and later ones of the same name. It is 0 for a user that
 /// was stored without one, and so matches the rows that name that user without a serial.</param>
 abstract record IamRow(string Name, string Id, long Created, long Serial)
@@ -22,8 +21,8 @@ abstract record IdentityRow(string Name, string Id, long Created, long Serial, D
     /// <summary>The ARNs of its managed policies.</summary>
     public string[]? Attached { get; init; }
 
-    /// <summary>The names of the inline policies that were saved at chain level 3 or later. In the others, an Allow for
-    /// another region stays without effect, so that an upgrade grants nothing.</summary>
+    /// <summary>The names of the inline policies in which an Allow for another region applies. Saving a policy adds it.
+    /// In the others, such an Allow has no effect.</summary>
     public string[]? AnyRegionPolicies { get; init; }
 }
 
@@ -53,7 +52,7 @@ sealed record RoleRow(
     long PredecessorDeleted, long SessionSecondsMax, string? Description)
     : IdentityRow(Name, Id, Created, Serial, Policies)
 {
-    /// <summary>The fingerprint of the root key that has assumed the role below chain level 5, if one has.</summary>
+    /// <summary>The fingerprint of the root key from which its sessions with an id of version 1 stem, if any.</summary>
     public uint? RootKey { get; init; }
 }
 

@@ -48,14 +48,9 @@ sealed class Policy
         => $"the policies of the {Principal.Describe(user)} do not allow {action} on {resource}";
 
     /// <summary>Checks a document before it is stored.</summary>
-    /// <exception cref="Refusal">It is invalid, or needs a higher chain level.</exception>
+    /// <exception cref="Refusal">It is invalid.</exception>
     internal static void Validate(TableTransaction tx, string text)
-    {
-        var statements = PolicyParser.Parse(text, null);
-        DenyCheck.Require(statements, tx.Account.Number, Malformed);
-        if (PolicyParser.NewFeature(statements, null) is var (level, feature))
-            tx.RequireLevel(level, feature);
-    }
+        => DenyCheck.Require(PolicyParser.Parse(text, null), tx.Account.Number, Malformed);
 
     internal static Input Only(Input element, params string[] names)
         => element.Names.Except(names).FirstOrDefault() is { } odd

@@ -72,10 +72,6 @@ sealed class PolicyCondition
            select new PolicyCondition(test, key, keys.Texts(key)),
     ];
 
-    /// <summary>Whether chain levels 1 and 2, which have these keys, can evaluate it.</summary>
-    public bool IsInitial(string[] keys) => _quantifier is null && _test != "BinaryEquals"
-        && keys.Contains(ConditionKeys.StemOf(Key)) && _values.All(value => value.IsInitial);
-
     /// <returns>Null if the outcome depends on an unknown value.</returns>
     public bool? Holds(PolicyRequest request)
     {

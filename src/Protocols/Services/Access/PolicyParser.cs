@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
@@ -7,8 +6,8 @@ namespace QuilActors.Protocols.Services.Access;
 /// <summary>Reads every kind of policy. What it does not understand is refused, never ignored.</summary>
 static class PolicyParser
 {
-    static readonly string[] InitialElements = ["Sid", "Effect", "Action", "Resource"];
-    static readonly string[] Elements = [.. InitialElements, "NotAction", "NotResource", "Condition"];
+    static readonly string[] Elements
+        = ["Sid", "Effect", "Action", "Resource", "NotAction", "NotResource", "Condition"];
     static readonly string[] ResourceElements = [.. Elements, "Principal", "NotPrincipal"];
 
     /// <param name="scope">Null for the policy of a user, group or role.</param>
@@ -33,35 +32,6 @@ static class PolicyParser
             throw new Refusal(scope?.ErrorCode ?? Policy.Malformed,
                 isInStatement ? $"statement {statements.Count + 1}: {wrong.Message}" : wrong.Message);
         }
-    }
-
-    /// <summary>The chain level from which all programs can evaluate the statements, and what needs it.</summary>
-    /// <returns>Null if every level will do.</returns>
-    public static (int Level, string Feature)? NewFeature(IReadOnlyList<Statement> statements, PolicyScope? scope)
-    {
-        if (statements.SelectMany(one => one.Keys)
-            .FirstOrDefault(key => key is ConditionKeys.TokenIssueTime or ConditionKeys.ObjectCreation) is { } recent)
-            return (ChainLevel.Safety, $"the condition key {recent}");
-        var feature = scope is { InitialKeys: null } ? scope.Name
-            : statements.SelectMany(one => NewFeatures(one, scope?.InitialKeys)).FirstOrDefault();
-        return feature is null ? null : (ChainLevel.Deployments, feature);
-    }
-
-    static IEnumerable<string> NewFeatures(Statement statement, string[]? keys)
-    {
-        if (keys is null && statement.Element.Names.Except(InitialElements).FirstOrDefault() is { } element)
-            yield return $"{element} in a user policy";
-        if (statement.Principals is { IsInitial: false })
-            yield return "a role or service as a principal";
-        foreach (var text in statement.Resources.Where(one => keys is null ? one.HasVariables : !one.IsInitial))
-            yield return $"the variable in {text.Text}";
-        foreach (var condition in statement.Conditions.Where(one => !one.IsInitial(keys ?? [])))
-            yield return $"the condition {condition}";
-        var written = statement.Element.Texts(statement.IsNotResource ? "NotResource" : "Resource");
-        // Such an Allow has always been accepted for a user, and ignoring it grants nothing.
-        if ((keys is not null || !statement.Allows)
-            && written.FirstOrDefault(arn => PolicyRegions.InArn(arn) != arn) is { } regional)
-            yield return $"the region in {regional}";
     }
 
     static Statement Read(Input element, int number, PolicyScope? scope)

@@ -26,22 +26,17 @@ sealed record PolicyScope(string Name, string Service, string Action, string Err
 
     public bool MayOmitResource { get; private init; }
 
-    /// <summary>The condition keys of chain levels 1 and 2; null if they have no such policies.</summary>
-    public string[]? InitialKeys { get; private init; }
-
     public string ValidResources => Service == "s3" ? $"{Arn} or objects in it, like {Arn}/*" : $"* or {Arn}";
 
     public static PolicyScope Bucket(string arn) => new("the bucket policy", "s3", "GetObject", "MalformedPolicy")
     {
         Arn = arn,
-        InitialKeys = ConditionKeys.InitialOfS3,
     };
 
     public static PolicyScope Key(string arn) => new("the key policy", "kms", "Decrypt", Policy.Malformed + "Exception")
     {
         Arn = arn,
         MustAllowAccount = true,
-        InitialKeys = ConditionKeys.InitialOfKms,
     };
 
     public static PolicyScope Queue(string arn) => new(

@@ -31,10 +31,6 @@ sealed class PolicyText
 
     public bool HasVariables => _parts.Count > 0;
 
-    /// <summary>Whether the user name is its only variable, as chain levels 1 and 2 require.</summary>
-    public bool IsInitial
-        => !Text.Replace("${aws:username}", "", StringComparison.Ordinal).Contains("${", StringComparison.Ordinal);
-
     public IEnumerable<string> Keys => _parts.Select(part => part.Key).OfType<string>();
 
     /// <returns>False if a variable has no value; null if its value is unknown.</returns>

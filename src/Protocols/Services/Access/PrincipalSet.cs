@@ -23,7 +23,6 @@ sealed class PrincipalSet
             var kinds = Policy.Only(statement.Object(element), "AWS", "Service");
             _names.UnionWith(kinds.Texts("AWS").Select(ReadName));
             _services = [.. kinds.Texts("Service").Select(ReadService)];
-            IsInitial = !kinds.Names.Contains("Service") && Named.All(name => Principal.RoleOf(name) is null);
         }
         else if (statement.Text(element) == Everybody)
             _names.Add(Everybody);
@@ -35,9 +34,6 @@ sealed class PrincipalSet
 
     /// <summary>Whether it is an advantage to be named: by an Allow, or as an exception to a Deny.</summary>
     public bool Favors { get; }
-
-    /// <summary>Whether chain levels 1 and 2 know all of these kinds of principal.</summary>
-    public bool IsInitial { get; } = true;
 
     public bool HasEverybody => _names.Contains(Everybody);
 

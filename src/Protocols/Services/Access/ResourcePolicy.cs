@@ -16,9 +16,6 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
     /// <summary>Why the stored document cannot be parsed; null if it can.</summary>
     public string? Fault { get; private init; }
 
-    /// <inheritdoc cref="PolicyParser.NewFeature"/>
-    public (int Level, string Feature)? NewFeature => PolicyParser.NewFeature(Statements, Scope);
-
     /// <exception cref="Refusal">It is invalid.</exception>
     public static ResourcePolicy Parse(string document, PolicyScope scope)
         => new(scope, PolicyParser.Parse(document, scope));
@@ -47,13 +44,11 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
 
     /// <summary>Validates a client's document and returns the encoded <see cref="StoredPolicy"/>.</summary>
     /// <param name="kept">How many statements at its start are stored already.</param>
-    /// <exception cref="Refusal">It is invalid, or needs a higher chain level.</exception>
+    /// <exception cref="Refusal">It is invalid.</exception>
     public static string Prepare(TableTransaction tx, string document, PolicyScope scope, int kept = 0)
     {
         var policy = Parse(document, scope);
         policy.RequireAccount(tx.Account.Number);
-        if (policy.NewFeature is var (level, feature))
-            tx.RequireLevel(level, feature);
         var named = policy.Statements.SelectMany(statement => statement.Principals!.Named);
         if (named.FirstOrDefault(name => Principals.Find(tx, name) is null) is { } unknown)
         {

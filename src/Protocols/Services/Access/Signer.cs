@@ -150,7 +150,6 @@ sealed class Signer
             && Base32.TryDecode(id[IdFront.Length..].ToLowerInvariant(), out var marked)
             && account.HasValidMac(IdPurpose, marked, IdMarkBytes);
 
-    /// <summary>A leader of an earlier release sends fewer fields.</summary>
     static Principal ReadPrincipal(JsonObject found)
         => new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (long?)found[nameof(Serial)] ?? 0)
         {

@@ -45,12 +45,12 @@ sealed record TemporaryKeyId(long Role, long Expires, string Session)
         uint Number(int index) => BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(index * sizeof(uint)));
     }
 
+    /// <summary>In version 2.</summary>
     public string Encode(Account account)
     {
-        byte[] rest = Issued is { } issued ? [.. BytesOf(Expires - issued), .. BytesOf(RootKey ?? 0), .. Pack(Session)]
-            : Encoding.ASCII.GetBytes(Session);
-        return Prefix + Base32.Encode(account.WithMac(Issued is null ? FirstPurpose : SecondPurpose,
-            [.. BytesOf(Role), .. BytesOf(Expires / 1_000), .. rest], MacBytes)).ToUpperInvariant();
+        byte[] fields = [.. BytesOf(Role), .. BytesOf(Expires / 1_000), .. BytesOf(Expires - Issued!.Value),
+            .. BytesOf(RootKey ?? 0), .. Pack(Session)];
+        return Prefix + Base32.Encode(account.WithMac(SecondPurpose, fields, MacBytes)).ToUpperInvariant();
     }
 
     static byte[] BytesOf(long number)

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
@@ -24,11 +23,11 @@ static class TemporaryKeys
     /// <summary>The Credentials of AssumeRole.</summary>
     public static JsonObject Issue(TableTransaction tx, RoleRow role, string session, long seconds)
     {
-        var key = new TemporaryKeyId(role.Serial, ((tx.Now / 1_000) + seconds) * 1_000, session);
-        if (tx.Level >= ChainLevel.Safety)
-            key = key with { Issued = tx.Now, RootKey = RootKeyOfCaller(tx) };
-        else
-            role = Bound(tx, role, RootKeyOfCaller(tx));
+        var key = new TemporaryKeyId(role.Serial, ((tx.Now / 1_000) + seconds) * 1_000, session)
+        {
+            Issued = tx.Now,
+            RootKey = RootKeyOfCaller(tx),
+        };
         var id = key.Encode(tx.Account);
         return new()
         {
@@ -61,18 +60,6 @@ static class TemporaryKeys
             ?? (tx.User == Call.Root || Principal.RoleOf(tx.User) is not null ? tx.RootKey : 0);
         return !IsReplaced(tx, rootKey) ? rootKey : throw new Refusal(Refusal.Denied,
             "the leader has another root key; give all nodes the same keys/access.json, and restart them");
-    }
-
-    /// <summary>An id of version 1 has no room for the root key, so the role records it for all its sessions.</summary>
-    static RoleRow Bound(TableTransaction tx, RoleRow role, uint rootKey)
-    {
-        var bound = IsReplaced(tx, role.RootKey ?? 0)
-            ? role with { Secret = tx.RandomBytes(role.Secret.Length), RootKey = null } : role;
-        if (rootKey != 0)
-            bound = bound with { RootKey = rootKey };
-        if (bound != role)
-            Roles.Table.Save(tx, bound);
-        return bound;
     }
 
     static string Derive(RoleRow role, string purpose, string id)

@@ -76,7 +76,7 @@ static class Users
     static long? SerialOf(TableTransaction tx, string caller)
         => Principal.RoleOf(caller) is { } role ? Roles.Table.Find(tx, role)?.Serial : Table.Find(tx, caller)?.Serial;
 
-    /// <summary>A leader of an earlier release may have given an app's user access keys.</summary>
+    /// <summary>An app's user has no access keys, but a stored row may list some.</summary>
     static UserRow WithoutKeys(TableTransaction tx, UserRow user)
     {
         Array.ForEach(user.Keys, id => RemoveKey(tx, id));

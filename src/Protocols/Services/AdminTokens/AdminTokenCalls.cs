@@ -35,9 +35,7 @@ static class AdminTokenCalls
     public static Call UseLink(string hash) => Call.Of(Service, nameof(UseLink), new() { ["Hash"] = hash });
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static AdminTokenList Read(Answer answer) => answer.Code == Refusal.NoAction
-        ? throw TableTransaction.LevelTooLow(AdminTokenService.Level, "an admin token")
-        : AdminTokenJson.Default.Decode<AdminTokenList>(answer);
+    public static AdminTokenList Read(Answer answer) => AdminTokenJson.Default.Decode<AdminTokenList>(answer);
 }
 
 /// <param name="Now">The table's time, so that no node's clock decides whether a token has expired.</param>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
@@ -8,7 +7,6 @@ namespace QuilActors.Protocols.Services.AdminTokens;
 sealed class AdminTokenService(TableTransaction tx, Input input)
 {
     public const string Prefix = "admin-token/";
-    public const int Level = ChainLevel.Safety;
     public const long SecondsMax = 3_650 * TimeSpan.SecondsPerDay;
 
     const int TokensMax = 1_000, NameCharsMax = 64;
@@ -31,7 +29,6 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
 
     AdminToken Create()
     {
-        tx.RequireLevel(Level, "an admin token");
         var token = new AdminToken(
             input.Name("Name", NameCharsMax, "-_.@"), input.Required("Hash"), input.Required("Scope"), tx.Now,
             tx.Now + (1_000 * input.RequiredNumber("Seconds", 1, SecondsMax)), input.Required("CreatedBy"));
@@ -40,8 +37,6 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
             throw Input.Wrong("the first character of the name", "a letter or a digit");
         if (!token.HasValidScope)
             throw Input.Wrong($"the scope '{token.Scope}'", "read-only, all, or deploy:APP,APP with names of apps");
-        if (token.Scope.Contains(','))
-            tx.RequireLevel(ChainLevel.Longevity, "a token for several apps");
         foreach (var expired in All().Where(one => one.Expires <= tx.Now).ToList())
             tx.Remove(Prefix + expired.Hash);
         if (All().Any(one => one.Name == token.Name))

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
@@ -12,7 +11,6 @@ sealed record DashboardLink(string Hash, string Token, long Expires);
 static class DashboardLinks
 {
     public const string Prefix = "dashboard-link/";
-    public const int Level = ChainLevel.Longevity;
 
     /// <summary>The maximum number of unused links; one more evicts the oldest.</summary>
     public const int WaitingMax = 64;
@@ -37,7 +35,6 @@ static class DashboardLinks
 
     public static void Add(TableTransaction tx, string hash, string token)
     {
-        tx.RequireLevel(Level, "a dashboard link for all members");
         foreach (var (newer, link) in tx.All<DashboardLink>(Prefix).OrderByDescending(one => one.Expires).Index())
         {
             if (newer >= WaitingMax - 1 || link.Expires <= tx.Now)

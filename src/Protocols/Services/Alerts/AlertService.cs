@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Alerts;
@@ -8,9 +7,6 @@ namespace QuilActors.Protocols.Services.Alerts;
 /// takes events.</summary>
 sealed class AlertService(TableTransaction tx, Input input)
 {
-    public const int Level = ChainLevel.Longevity;
-    public const string Feature = "a notification or a DNS hook";
-
     /// <summary>These rows stay with their members. A trial restore must not take over the DNS records.</summary>
     public const string StatePrefix = "alert/";
 
@@ -26,24 +22,20 @@ sealed class AlertService(TableTransaction tx, Input input)
         => tx.Get<AlertChannel>(AlertChannel.Prefix + name)
             ?? throw new Refusal(AlertCalls.NoSuchChannel, $"there is no channel '{name}'");
 
-    public JsonObject Run(string action)
+    public JsonObject Run(string action) => action switch
     {
-        tx.RequireLevel(Level, Feature);
-        return action switch
-        {
-            nameof(AlertCalls.Raise) => Raise(),
-            nameof(AlertCalls.AddChannel) => AddChannel(_step.Channel!),
-            nameof(AlertCalls.RemoveChannel)
-                => Remove(AlertChannel.Prefix + ChannelName, ChannelOutbox.Prefix + ChannelName),
-            nameof(AlertCalls.Claim) => Claim(ChannelName),
-            nameof(AlertCalls.EndDelivery) => EndDelivery(ChannelName),
-            nameof(AlertCalls.EnableDns) => EnableDns(_step.Hook!, _step.Servers!),
-            nameof(AlertCalls.DisableDns) => Remove(DnsPlan.Key),
-            nameof(AlertCalls.PlanDns) => ChangeDns(plan => plan.With(_step.Servers!)),
-            nameof(AlertCalls.EndDns) => ChangeDns(plan => plan.After(_step.Failure, tx.Now)),
-            _ => throw Refusal.UnknownAction(action),
-        };
-    }
+        nameof(AlertCalls.Raise) => Raise(),
+        nameof(AlertCalls.AddChannel) => AddChannel(_step.Channel!),
+        nameof(AlertCalls.RemoveChannel)
+            => Remove(AlertChannel.Prefix + ChannelName, ChannelOutbox.Prefix + ChannelName),
+        nameof(AlertCalls.Claim) => Claim(ChannelName),
+        nameof(AlertCalls.EndDelivery) => EndDelivery(ChannelName),
+        nameof(AlertCalls.EnableDns) => EnableDns(_step.Hook!, _step.Servers!),
+        nameof(AlertCalls.DisableDns) => Remove(DnsPlan.Key),
+        nameof(AlertCalls.PlanDns) => ChangeDns(plan => plan.With(_step.Servers!)),
+        nameof(AlertCalls.EndDns) => ChangeDns(plan => plan.After(_step.Failure, tx.Now)),
+        _ => throw Refusal.UnknownAction(action),
+    };
 
     JsonObject Raise()
     {

@@ -8,11 +8,9 @@ static class NetworkEvents
     const string Prefix = AlertService.StatePrefix + "event/", IncidentPrefix = AlertService.StatePrefix + "incident/";
 
     /// <summary>Records an event together with the change that it is about. The reporter then sends it to all channels.
-    /// Outside the table, use <see cref="AlertCalls.Raise"/>. Below the level of events, it does nothing.</summary>
+    /// Outside the table, use <see cref="AlertCalls.Raise"/>.</summary>
     public static void Raise(TableTransaction tx, NetworkEvent raised)
     {
-        if (tx.Level < AlertService.Level)
-            return;
         raised = raised.Sanitized() with { Number = Last(tx) + 1, Time = raised.Time == 0 ? tx.Now : raised.Time };
         var incident = IncidentPrefix + raised.Key;
         switch (raised.State, IsOpen: tx.Rows[incident] is not null)

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Backups;
@@ -8,9 +7,6 @@ namespace QuilActors.Protocols.Services.Backups;
 /// saves work: the target stays consistent without it.</summary>
 sealed class BackupService(TableTransaction tx, Input input)
 {
-    public const int Level = ChainLevel.Resilience;
-    public const string Feature = "a backup schedule";
-
     const int OwnedMax = 8 * BackupSchedule.KeepMax, ErrorCharsMax = 1_000;
 
     readonly BackupStep _step = BackupRowJson.Default.Decode<BackupStep>(input);
@@ -22,21 +18,17 @@ sealed class BackupService(TableTransaction tx, Input input)
     BackupState Cleared
         => new() { Origin = _state.Origin, Owned = _state.Owned, Requested = _state.Requested, Served = _state.Served };
 
-    public JsonObject Run(string action)
+    public JsonObject Run(string action) => action switch
     {
-        tx.RequireLevel(Level, Feature);
-        return action switch
-        {
-            nameof(BackupCalls.Set) => Save(Set(_step.Schedule!)),
-            nameof(BackupCalls.Stop) => Stop(),
-            nameof(BackupCalls.Request) => Save(Request()),
-            nameof(BackupCalls.Begin) => Save(_state.Run == _step.Run ? Renewed() : Begin(_step.Member!)),
-            nameof(BackupCalls.Renew) => Save(Renewed() with { WrittenBytes = _step.WrittenBytes }),
-            nameof(BackupCalls.Own) => Save(Own()),
-            nameof(BackupCalls.End) => Save(_state.Run == _step.Run ? End() : _state),
-            _ => throw Refusal.UnknownAction(action),
-        };
-    }
+        nameof(BackupCalls.Set) => Save(Set(_step.Schedule!)),
+        nameof(BackupCalls.Stop) => Stop(),
+        nameof(BackupCalls.Request) => Save(Request()),
+        nameof(BackupCalls.Begin) => Save(_state.Run == _step.Run ? Renewed() : Begin(_step.Member!)),
+        nameof(BackupCalls.Renew) => Save(Renewed() with { WrittenBytes = _step.WrittenBytes }),
+        nameof(BackupCalls.Own) => Save(Own()),
+        nameof(BackupCalls.End) => Save(_state.Run == _step.Run ? End() : _state),
+        _ => throw Refusal.UnknownAction(action),
+    };
 
     BackupState Set(BackupSchedule schedule)
     {

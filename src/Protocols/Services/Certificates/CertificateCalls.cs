@@ -48,9 +48,7 @@ static class CertificateCalls
             .Idempotent();
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static T Read<T>(Answer answer) => answer.Code == Refusal.NoAction
-        ? throw TableTransaction.LevelTooLow(CertificateService.Level, "ACME")
-        : CertificateJson.Default.Decode<T>(answer);
+    public static T Read<T>(Answer answer) => CertificateJson.Default.Decode<T>(answer);
 
     static Call Of(string action, OrderStep step)
         => new Call(Service, action, Call.Root, "", CertificateJson.Default.Encode(step)).Idempotent();

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
@@ -11,7 +10,6 @@ namespace QuilActors.Protocols.Services.Certificates;
 sealed class CertificateService(TableTransaction tx, Input input)
 {
     public const string Alarm = "certificate", Prefix = "certificate/", AccountKey = "acme-account";
-    public const int Level = ChainLevel.Safety;
 
     /// <summary>The lease of an order, and the first pause after a failure.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
@@ -95,7 +93,6 @@ sealed class CertificateService(TableTransaction tx, Input input)
 
     OrderLease Begin()
     {
-        tx.RequireLevel(Level, "ACME");
         var row = Find(Step.Host) ?? new(Step.Host);
         if (row.Order != Step.Order)
         {

@@ -26,7 +26,7 @@ sealed record Call(string Service, string Action, string User, string Origin, by
     /// <summary>The serial of the user who signed it. The call is refused once that user is deleted.</summary>
     internal long? UserSerial { get; init; }
 
-    /// <summary>Null if no client made the call, or if it was forwarded below chain level 3.</summary>
+    /// <summary>Null if no client made the call.</summary>
     internal RequestContext? Context { get; init; }
 
     /// <summary>Running it twice does no harm, so the node's client repeats it after a transient failure. This is not

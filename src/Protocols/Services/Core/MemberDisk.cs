@@ -8,8 +8,7 @@ namespace QuilActors.Protocols.Services;
 /// <param name="TotalBytes">The size of the disk.</param>
 sealed record MemberDisk(long SpareBytes, long HeadroomBytes, long TotalBytes)
 {
-    /// <summary>What caches on it will give up before a history expires early. A member of 0.6.0 reports none.
-    /// </summary>
+    /// <summary>What caches on it will give up before a history expires early.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long CacheBytes { get; init; }
 

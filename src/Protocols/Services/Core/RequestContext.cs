@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services;
@@ -45,10 +44,6 @@ sealed record RequestContext(string? SourceIp, bool IsSecure)
     public RequestContext IssuedAt(long? time) => time == TokenIssued ? this : this with { TokenIssued = time };
 
     public RequestContext OfApp(int? version) => version is null ? this : this with { AppVersion = version };
-
-    /// <summary>The part that all programs of a chain level can read.</summary>
-    public RequestContext? At(int level) => level >= ChainLevel.Safety ? this
-        : level >= ChainLevel.Deployments ? this with { TokenIssued = null, RootKey = null, AppVersion = null } : null;
 
     public void Write(CanonicalWriter writer)
     {

@@ -38,9 +38,6 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public Account Account => account;
 
-    /// <summary>Below this level, a member may run a program that keeps all messages in memory.</summary>
-    public bool AreMessagesOnDisk => Rows.IsPaged && Level >= ChainLevel.Deployments;
-
     public QueueQuotas Quotas { get; init; } = QueueQuotas.Default;
 
     /// <summary>Those that the reachable members have last reported.</summary>
@@ -81,7 +78,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>The leader's memory of the hosts. A refusal does not roll it back.</summary>
     public HostHeartbeats Heartbeats { get => field ??= new(); init; }
 
-    /// <summary>The chain level, which decides what may be written. Reading must not depend on it.</summary>
+    /// <summary>The services' level, which decides what may be written. Reading must not depend on it.</summary>
     public int Level { get; init; } = ChainLevel.Highest;
 
     /// <summary>The leader's last log position.</summary>
@@ -191,13 +188,13 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     /// <summary>Counts the rows in memory, except the state of actors.</summary>
     public bool UsesLessThan(long bytes) => Rows.Bytes < bytes
-        || Rows.Bytes - Get<long>(ActorBytesKey) - (AreMessagesOnDisk ? Rows.PagedBytes : 0) < bytes;
+        || Rows.Bytes - Get<long>(ActorBytesKey) - (Rows.IsPaged ? Rows.PagedBytes : 0) < bytes;
 
     /// <summary>For data. A deletion never asks for space.</summary>
     public void RequireSpace()
     {
         if (!HasSpace)
-            throw new Refusal(Refusal.OverLimit, (AreMessagesOnDisk ? "MQTT messages, tasks and other resources"
+            throw new Refusal(Refusal.OverLimit, (Rows.IsPaged ? "MQTT messages, tasks and other resources"
                 : "messages and tasks") + $" have reached their limit of {account.BytesMax >> 20} MiB; "
                 + "delete or purge some");
     }

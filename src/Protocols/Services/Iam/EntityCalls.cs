@@ -110,7 +110,6 @@ abstract class EntityCalls<T>(IamCall call, IamTable<T> table)
 
     T WithTags(T row)
     {
-        call.RequireLevel("a tag in IAM");
         Tx.RequireAdminSpace();
         var keys = Input.TagPairs().Select(tag => tag.Key).ToList();
         if (keys.Distinct(StringComparer.OrdinalIgnoreCase).Count() < keys.Count)

@@ -39,7 +39,6 @@ sealed class GroupCalls(IamCall call) : IdentityCalls<UserGroupRow>(call, Users.
 
     UserGroupRow New(string name)
     {
-        Request.RequireLevel("a group");
         Input.Reject("groups have no tags", "Tags");
         var (id, serial) = Table.Allocate(Tx);
         return new UserGroupRow(name, id, Tx.Now, serial, []);

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -32,15 +31,11 @@ sealed record IamCall(TableTransaction Tx, Input Input, string Action)
     /// <summary>For features that do not exist here, but that tools list before they delete a user or role.</summary>
     public static JsonObject EmptyList(string name) => new() { [name] = new JsonArray(), ["IsTruncated"] = false };
 
-    /// <summary>For everything that the previous program would ignore.</summary>
-    public void RequireLevel(string what) => Tx.RequireLevel(ChainLevel.Deployments, what);
-
     /// <summary>Null for the path <c>/</c>, as in rows.</summary>
     public string? ReadPath(string name)
     {
         if (Input.Text(name, 512) is not ({ } path and not "/"))
             return null;
-        RequireLevel("a path");
         return path is ['/', .., '/'] && Input.IsName(path, 512, Marks + "/") ? path
             : throw Input.Wrong($"{name} '{path}'", $"letters, digits and {Marks} between slashes, like /staff/");
     }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -63,11 +62,8 @@ abstract class IdentityCalls<T>(IamCall call, IamTable<T> table) : EntityCalls<T
         if (text.Length > row.Policies.GetValueOrDefault(PolicyName, "").Length)
             Tx.RequireAdminSpace();
         row.Policies[PolicyName] = text;
-        if (Tx.Level >= ChainLevel.Deployments)
-        {
-            var marked = (row.AnyRegionPolicies ?? []).Append(PolicyName).Intersect(row.Policies.Keys);
-            row = row with { AnyRegionPolicies = [.. marked] };
-        }
+        var marked = (row.AnyRegionPolicies ?? []).Append(PolicyName).Intersect(row.Policies.Keys);
+        row = row with { AnyRegionPolicies = [.. marked] };
         return row.Policies.Values.Sum(one => one.Length) <= Policy.CharsMax ? Save(row)
             : throw new Refusal(Refusal.OverLimit, $"a {Table.Kind}'s inline policies may total at most "
                 + $"{Policy.CharsMax} characters; attach a managed policy instead");
@@ -86,7 +82,6 @@ abstract class IdentityCalls<T>(IamCall call, IamTable<T> table) : EntityCalls<T
 
     JsonObject Attach(T row)
     {
-        Request.RequireLevel("a managed policy");
         var arn = Input.Required("PolicyArn");
         _ = ManagedPolicies.Find(Tx, arn) ?? throw PolicyCalls.NoSuch(arn);
         var attached = (row.Attached ?? []).Union([arn]).ToArray();

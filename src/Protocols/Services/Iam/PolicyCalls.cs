@@ -81,7 +81,6 @@ sealed class PolicyCalls(IamCall call) : EntityCalls<ManagedPolicyRow>(call, Man
 
     ManagedPolicyRow New(string name)
     {
-        Request.RequireLevel("a managed policy");
         var (id, serial) = Table.Allocate(Tx);
         var policy = new ManagedPolicyRow(
             name, id, Tx.Now, serial, Input.Text("Description", 1_000), DefaultVersion: 1, LastVersion: 1, Tx.Now);

@@ -40,7 +40,6 @@ sealed class RoleCalls(IamCall call) : IdentityCalls<RoleRow>(call, Roles.Table)
 
     RoleRow New(string name)
     {
-        Request.RequireLevel("a role");
         var (id, serial) = Table.Allocate(Tx);
         return new RoleRow(name, id, Tx.Now, serial, [], ReadTrust("AssumeRolePolicyDocument"), Tx.RandomBytes(32),
             Table.TakeTombstone(Tx, name), SessionSecondsMax ?? StsService.DefaultSeconds, Description);

@@ -69,7 +69,6 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
         var renamed = Renamed(user);
         if (renamed.Name == user.Name)
             return Save(renamed);
-        Request.RequireLevel("renaming a user");
         if (user.FormerNames?.Length >= RenamesMax)
             throw new Refusal(Refusal.OverLimit, $"a user can be renamed at most {RenamesMax} times; create a new one");
         if (Dependents.BoundToName(Tx, user) is { } bound)
@@ -78,7 +77,7 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
         GroupCalls.OnRenamed(Tx, renamed);
         foreach (var id in user.Keys)
             Users.SaveKey(Tx, Users.FindKey(Tx, id)! with { User = renamed.Name });
-        // Users of earlier releases share the serial 0, which could match the rows of the name's previous owner.
+        // Users stored without a serial share the 0, which could match the rows of the name's previous owner.
         return Save(renamed with
         {
             FormerNames = [.. user.FormerNames ?? [], user.Name],

@@ -25,9 +25,7 @@ static class JoinCalls
     public static Call Revoke(string id) => Call.Of(Service, nameof(Revoke), new() { ["Id"] = id }).Idempotent();
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static JoinRows Read(Answer answer) => answer.Code == Refusal.NoAction
-        ? throw TableTransaction.LevelTooLow(JoinService.Level, "an invitation")
-        : JoinJson.Default.Decode<JoinRows>(answer);
+    public static JoinRows Read(Answer answer) => JoinJson.Default.Decode<JoinRows>(answer);
 
     static Call Of<T>(string action, T input)
         => Call.Of(Service, action, JoinJson.Default.ToOutput(input)).Idempotent();

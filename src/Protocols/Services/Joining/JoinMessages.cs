@@ -42,7 +42,7 @@ sealed record JoinRequest(byte[] Token, bool IsClaim, IReadOnlyList<Multiaddr> A
 /// <param name="Files">The settings and secrets that all servers share.</param>
 sealed record JoinGrant(long Now, IReadOnlyList<ServerRow> Servers, byte[] Files)
 {
-    /// <summary>The genesis file, for which the server checks its machine. Releases up to 0.6.0 send none.</summary>
+    /// <summary>The genesis file, for which the server checks its machine; null in the answer to a claim.</summary>
     public string? Genesis { get; init; }
 
     /// <summary>It is newer than whatever the server's own journal says.</summary>

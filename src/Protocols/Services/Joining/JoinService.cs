@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Joining;
@@ -9,7 +8,7 @@ namespace QuilActors.Protocols.Services.Joining;
 sealed class JoinService(TableTransaction tx, Input input)
 {
     public const string Prefix = "join/";
-    public const int Level = ChainLevel.Resilience, ServersMax = 7, InvitationsMax = 100;
+    public const int ServersMax = 7, InvitationsMax = 100;
     public const long SecondsMax = 7 * TimeSpan.SecondsPerDay;
 
     const string Invitations = Prefix + "invitation/", Servers = Prefix + "server/";
@@ -42,7 +41,6 @@ sealed class JoinService(TableTransaction tx, Input input)
 
     InvitationRow Invite(NewInvitation request)
     {
-        tx.RequireLevel(Level, "an invitation");
         if (tx.Get<InvitationRow>(Invitations + request.Hash) is { } repeated)
             return repeated;
         if (request.Seconds is < 1 or > SecondsMax)

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services.Access;
@@ -34,9 +33,6 @@ sealed class Broker(TableTransaction tx)
     public Rows Rows => tx.Rows;
 
     public RouteCache Routes => field ??= new(tx);
-
-    /// <summary>No member runs a program from before chain level 3.</summary>
-    public bool IsUpgraded => tx.Level >= ChainLevel.Deployments;
 
     /// <summary>Messages that this transaction dropped from full backlogs.</summary>
     public int Overflowed { get; set; }

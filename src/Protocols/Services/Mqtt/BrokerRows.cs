@@ -24,7 +24,7 @@ static class BrokerRows
 
     public static string Session(long session) => $"mqtt/session/{session:x12}";
 
-    /// <summary>The sessions of a user. One that an earlier release stored is added when it reconnects.</summary>
+    /// <summary>The sessions of a user. A stored session that is missing here is added when it reconnects.</summary>
     /// <param name="user">A user, a role, one session of a role, or null for all.</param>
     public static string SessionsOf(string? user) => user is null ? "mqtt/user/" : $"mqtt/user/{user}/";
 

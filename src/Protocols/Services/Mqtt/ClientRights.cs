@@ -22,9 +22,6 @@ sealed class ClientRights(Account account, Requester requester, string clientId)
 
     public bool MayEverReceive => requester.MayEver(Receive);
 
-    /// <summary>Holds only for policies without conditions and NotResource, as all are below chain level 3.</summary>
-    public bool IsDeniedAllTopics => requester.Decide(Receive, account.Arn("iot", "topic/")).Ruling == Ruling.Deny;
-
     public bool MayConnect => Report(Connect, clientId, Allows(Connect, "client/", clientId));
 
     /// <summary>Adds two rules to the policy engine: the right to publish includes retaining unless that is denied, and

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
-/// <summary>The binary encoding of the two hub calls that carry messages. Hubs use it from chain level 3 on.</summary>
+/// <summary>The binary encoding of the two hub calls that carry messages.</summary>
 static class CompactCalls
 {
     /// <summary>The first byte, with which no JSON begins.</summary>
@@ -23,7 +23,7 @@ static class CompactCalls
         writer.I64(batch.Hub);
         writer.I64(batch.Number);
         writer.I64(batch.Seen);
-        writer.U32((uint)(batch.SubscriptionsMax ?? MqttLimits.SubscriptionsMax));
+        writer.U32((uint)batch.SubscriptionsMax);
         writer.Count(batch.Orders.Length);
         foreach (var command in batch.Orders)
             Write(writer, command);

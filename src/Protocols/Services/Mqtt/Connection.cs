@@ -257,7 +257,7 @@ sealed class Connection
 
     void OpenSession(MqttConnectPacket connect, Signer signer)
     {
-        var will = Packets.WillOf(connect, KeepsEmptyCorrelation(_codec.Scan.WillProperties));
+        var will = Packets.WillOf(connect, _codec.Scan.WillProperties.Has(MqttPropertyId.CorrelationData));
         var isNamed = connect.ClientId.Length > 0;
         _clientId = isNamed ? connect.ClientId : _hub.NewClientId();
         (_rights, _keyExpires) = (RightsOf(signer), _hub.Steady + signer.Lifetime);
@@ -302,7 +302,8 @@ sealed class Connection
         var (topic, alias, id) = (packet.Topic, packet.TopicAlias, packet.PacketIdentifier);
         if (alias is > 0 and <= MqttLimits.AliasesMax)
             topic = topic.Length > 0 ? (_aliases ??= [])[alias] = topic : _aliases?.GetValueOrDefault(alias);
-        var message = Packets.MessageOf(packet, topic ?? "", KeepsEmptyCorrelation(_codec.Scan.Properties));
+        var hasCorrelation = _codec.Scan.Properties.Has(MqttPropertyId.CorrelationData);
+        var message = Packets.MessageOf(packet, topic ?? "", hasCorrelation);
         var (bytes, qos) = (message.Encode(), message.Qos);
         var fault = alias > MqttLimits.AliasesMax ? Reason.BadAlias
             : topic is null || packet.SubscriptionIdentifiers is not null ? Reason.ProtocolError
@@ -327,10 +328,6 @@ sealed class Connection
                 End(reason);
         }, tellsFailure: true);
     }
-
-    /// <summary>An older program cannot read a message whose correlation data is empty.</summary>
-    bool KeepsEmptyCorrelation(PropertySet properties)
-        => properties.Has(MqttPropertyId.CorrelationData) && _hub.IsUpgraded;
 
     /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
     void Order(HubCommand order, Action<Reason>? then, bool tellsFailure = false)

@@ -35,9 +35,8 @@ sealed class DeliveryWriter(
         if (delivery.Number < _next)
             return;
         _next = delivery.Number + 1;
-        var left = delivery.MillisecondsLeft ?? (delivery.SecondsLeft * 1_000L);
-        _waiting.Enqueue(
-            new(delivery, message, delivery.SecondsLeft == 0 ? null : now + TimeSpan.FromMilliseconds(left)));
+        TimeSpan? expires = delivery.MillisecondsLeft is { } left ? now + TimeSpan.FromMilliseconds(left) : null;
+        _waiting.Enqueue(new(delivery, message, expires));
     }
 
     public void Pump(ClientRights rights, TimeSpan now)

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -49,11 +48,6 @@ sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entr
     public int Orders => _orders.Count;
 
     internal int SubscriptionsMax { get; set; } = MqttLimits.SubscriptionsMax;
-
-    /// <summary>The final level of this node's chain.</summary>
-    internal int Level { get; set; } = ChainLevel.Initial;
-
-    internal bool IsUpgraded => Level >= ChainLevel.Deployments;
 
     /// <summary>The agreed time, for policies; null while it is unknown.</summary>
     internal Instant? Now { get; set; }
@@ -128,10 +122,7 @@ sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entr
             lease.BatchTicket = Ask(lease.Batch ??= NextBatch(lease), answer => OnReceipt(lease, answer));
         }
         if (lease.FetchTicket == 0 && _accepted > 0)
-        {
-            var fetch = new Fetch(lease.Id, lease.Seen, IsCompact: IsUpgraded);
-            lease.FetchTicket = Ask(HubCalls.Of(fetch), answer => OnNews(lease, answer));
-        }
+            lease.FetchTicket = Ask(HubCalls.Of(new Fetch(lease.Id, lease.Seen)), answer => OnNews(lease, answer));
     }
 
     /// <summary>Closes all connections at shutdown. The leader treats them as lost when the lease expires.</summary>
@@ -193,7 +184,7 @@ sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entr
         lease.Ticks = 0;
         HubCommand[] commands = [.. _orders.Select(one => one.Order).Take(BatchOrdersMax)
             .TakeWhile((order, index) => (bytes += order.Bytes) <= BatchBytesMax || index == 0)];
-        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, commands, SubscriptionsMax), IsUpgraded);
+        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, commands, SubscriptionsMax));
     }
 
     void OnReceipt(Lease lease, Answer answer)

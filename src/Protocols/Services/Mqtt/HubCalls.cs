@@ -14,18 +14,18 @@ static class HubCalls
 
     const string Field = "Value";
 
-    public static Call Of(Batch batch, bool isCompact = false)
-        => isCompact ? new(Service, BatchAction, Call.Root, "", CompactCalls.Encode(batch)) : Of(BatchAction, batch);
+    public static Call Of(Batch batch) => new(Service, BatchAction, Call.Root, "", CompactCalls.Encode(batch));
 
-    public static Call Of(Fetch fetch) => Of(FetchAction, fetch);
+    public static Call Of(Fetch fetch)
+        => new(Service, FetchAction, Call.Root, "", JsonSerializer.SerializeToUtf8Bytes(fetch, TypeOf<Fetch>()));
 
     public static T Read<T>(Call call) => JsonSerializer.Deserialize(call.Input, TypeOf<T>())!;
 
+    /// <summary>A member of the previous level sends JSON until it knows the level of its chain.</summary>
     public static Batch ReadBatch(Call call)
         => call.Input is [CompactCalls.Version, ..] ? CompactCalls.DecodeBatch(call.Input) : Read<Batch>(call);
 
-    public static FetchResponse ReadResponse(Answer answer) => answer.Output is [CompactCalls.Version, ..]
-        ? CompactCalls.DecodeResponse(answer.Output) : Read<FetchResponse>(answer);
+    public static FetchResponse ReadResponse(Answer answer) => CompactCalls.DecodeResponse(answer.Output);
 
     public static Answer Output<T>(T value) => Answer.Of(new() { [Field] = JsonValue.Create(value, TypeOf<T>()) });
 
@@ -37,17 +37,15 @@ static class HubCalls
         return JsonSerializer.Deserialize(ref reader, TypeOf<T>())!;
     }
 
-    static Call Of<T>(string action, T input)
-        => new(Service, action, Call.Root, "", JsonSerializer.SerializeToUtf8Bytes(input, TypeOf<T>()));
-
     static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)MqttJson.Default.GetTypeInfo(typeof(T))!;
 }
 
 /// <summary>The ordered commands of one hub's clients. Resending it with the same number is idempotent, so clients do
 /// not notice a leader change.</summary>
 /// <param name="Seen">The hub has all notices up to this one.</param>
-/// <param name="SubscriptionsMax">The hub's limit for each session; an older hub sends none.</param>
-sealed record Batch(long Hub, long Number, long Seen, HubCommand[] Orders, int? SubscriptionsMax = null);
+/// <param name="SubscriptionsMax">The hub's limit for each session.</param>
+sealed record Batch(
+    long Hub, long Number, long Seen, HubCommand[] Orders, int SubscriptionsMax = MqttLimits.SubscriptionsMax);
 
 /// <param name="Codes">A reason code for each command that ran; the rest must be resent.</param>
 /// <param name="Access">Changes whenever a user, a key or a policy does.</param>
@@ -110,7 +108,8 @@ sealed record ConnectParameters(
     long UserSerial = 0, RequestContext? Origin = null);
 
 /// <summary>A long poll for notices. It changes nothing, so it may be lost or repeated.</summary>
-sealed record Fetch(long Hub, long After, bool IsCompact = false);
+/// <param name="IsCompact">Without it, a leader of the previous level responds in JSON.</param>
+sealed record Fetch(long Hub, long After, bool IsCompact = true);
 
 /// <param name="Messages">The encoded messages; deliveries of one stored body share an item.</param>
 sealed record FetchResponse(long UpTo, List<Delivery> Deliveries, List<byte[]> Messages, List<Notice> Ends);
@@ -118,9 +117,8 @@ sealed record FetchResponse(long UpTo, List<Delivery> Deliveries, List<byte[]> M
 /// <param name="Number">Counts the deliveries of a session, and yields the packet id.</param>
 /// <param name="Message">Its index in <see cref="FetchResponse.Messages"/>.</param>
 /// <param name="IsReleased">The client has it; only PUBREL is due.</param>
-/// <param name="MillisecondsLeft">The time until it expires, which may have passed. Null if it never does, or if the
-/// leader is an older program.</param>
-/// <param name="CanReturn">It is a group's, and the leader understands <see cref="HubCommandKind.Return"/>.</param>
+/// <param name="MillisecondsLeft">The time until it expires, which may have passed. Null if it never does.</param>
+/// <param name="CanReturn">It is a group's, so <see cref="HubCommandKind.Return"/> applies.</param>
 sealed record Delivery(
     long Link, long Number, int Message, byte Qos, bool Retain, uint Id, uint SecondsLeft, bool IsAgain,
     bool IsReleased, long? MillisecondsLeft = null, bool CanReturn = false)

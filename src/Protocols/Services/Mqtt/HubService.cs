@@ -18,7 +18,7 @@ static class HubService
     public static Answer Run(TableTransaction tx, Call call) => call.Action switch
     {
         HubCalls.BatchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.ReadBatch(call))),
-        HubCalls.FetchAction => Respond(new Broker(tx), HubCalls.Read<Fetch>(call)),
+        HubCalls.FetchAction => new(CompactCalls.Encode(Run(new Broker(tx), HubCalls.Read<Fetch>(call)))),
         _ => throw Refusal.UnknownAction(call.Action),
     };
 
@@ -86,8 +86,7 @@ static class HubService
         switch (order.Kind)
         {
             case HubCommandKind.Subscribe:
-                return broker.Subscribe(
-                    session, order.Filter!, order.Subscription!, batch.SubscriptionsMax ?? MqttLimits.SubscriptionsMax);
+                return broker.Subscribe(session, order.Filter!, order.Subscription!, batch.SubscriptionsMax);
             case HubCommandKind.Unsubscribe:
                 return broker.Unsubscribe(session, order.Filter!);
             case HubCommandKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
@@ -140,12 +139,6 @@ static class HubService
     static string UnreleasedKey(Session session, HubCommand order)
         => BrokerRows.Unreleased(session.Id) + TableTransaction.Sorted(order.Number);
 
-    static Answer Respond(Broker broker, Fetch fetch)
-    {
-        var news = Run(broker, fetch);
-        return fetch.IsCompact ? new Answer(CompactCalls.Encode(news)) : HubCalls.Output(news);
-    }
-
     /// <summary>Waking a topic stops at the first poll that finds nothing. All hubs poll the same topic, so all are
     /// answered whenever any has notices.</summary>
     static FetchResponse Run(Broker broker, Fetch fetch)
@@ -185,6 +178,6 @@ static class HubService
         long? left = post.Expires == 0 ? null : post.Expires - broker.Transaction.Now;
         var seconds = left is null ? 0 : (uint)Math.Max(1, (left.Value + 999) / 1_000);
         return new(notice.Link, TableTransaction.NumberAt(key, ^12), message, post.Qos, post.Retain, post.Id, seconds,
-            notice.IsAgain, post.IsReleased, left, CanReturn: post.Group != 0 && broker.IsUpgraded);
+            notice.IsAgain, post.IsReleased, left, CanReturn: post.Group != 0);
     }
 }

@@ -14,8 +14,8 @@ static class MqttLimits
     /// <summary>The default limit of a session's subscriptions.</summary>
     public const int SubscriptionsMax = 10_000;
 
-    /// <summary>This many subscriptions of a session can always change in one transaction. Shared ones must, and so
-    /// must all below chain level 3.</summary>
+    /// <summary>This many subscriptions of a session can always change in one transaction, as shared ones must.
+    /// </summary>
     internal const int AtomicSubscriptionsMax = 100;
 
     public const uint ExpirySecondsMax = 7 * 86_400;

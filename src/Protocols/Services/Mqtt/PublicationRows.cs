@@ -1,12 +1,11 @@
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
-/// <summary>The rows that hold a <see cref="StoredPublication"/>. Every delivery writes one and reads it twice, so from
-/// chain level 3 on they are binary instead of JSON.</summary>
+/// <summary>The rows that hold a <see cref="StoredPublication"/>. Every delivery writes one and reads it twice, so they
+/// are written in binary. A stored row may also be JSON.</summary>
 static class PublicationRows
 {
     const byte Version = 1;
@@ -18,12 +17,7 @@ static class PublicationRows
         ? Fields.Split<StoredPublication>(row.Value, Read) : tx.Read<StoredPublication>(row);
 
     public static void PutPost(this TableTransaction tx, string key, StoredPublication post)
-    {
-        if (tx.Level >= ChainLevel.Deployments)
-            tx.PutBytes(key, Fields.Join(writer => Write(writer, post)));
-        else
-            tx.Put(key, post);
-    }
+        => tx.PutBytes(key, Fields.Join(writer => Write(writer, post)));
 
     static void Write(CanonicalWriter writer, StoredPublication post)
     {

@@ -32,7 +32,7 @@ sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
     {
         var (tx, message) = (broker.Transaction, Publication.Decode(broker.BytesOf(job.Post!)));
         if (tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
-            && (!job.SkipsQueues || (tx.AreMessagesOnDisk && QueueSpace.Obstacle(tx, queue) is null))
+            && (!job.SkipsQueues || (tx.Rows.IsPaged && QueueSpace.Obstacle(tx, queue) is null))
             && tx.Allows(User, "iot:Receive", tx.Account.Arn("iot", "topic/" + message.Topic)))
         {
             var origin = Origin with { Subject = message.Topic };

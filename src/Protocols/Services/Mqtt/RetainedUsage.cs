@@ -1,5 +1,4 @@
 using System.Globalization;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
 
@@ -17,8 +16,6 @@ static class RetainedUsage
     /// <summary>Charges the caller for a message that has just been retained.</summary>
     public static void Charge(TableTransaction tx, string topic, int payloadBytes)
     {
-        if (tx.Level < ChainLevel.Safety)
-            return;
         var (most, size) = (tx.Account.BytesMax / 2, OverheadBytes + (6 * topic.Length) + payloadBytes);
         var bytes = Math.Max(size, tx.Account.BytesMax / MqttLimits.RetainedMax);
         if (Add(tx, tx.User, bytes) > most)

@@ -11,7 +11,7 @@ static class SharedGroups
     /// <summary>Round robin over the connected members, skipping those whose window is full.</summary>
     public static void OfferToGroup(this Broker broker, long group, StoredPublication post)
     {
-        var isEligible = broker.Eligibility(group, post);
+        var isEligible = broker.Eligibility(post);
         if (post.Qos == 0 && !broker.LiveMembers(group).Any(isEligible))
             return;
         post = broker.Use(post) with { Group = group, Number = post.Number == 0 ? broker.Next() : post.Number };
@@ -29,7 +29,7 @@ static class SharedGroups
             }
             isSkipped = true;
         }
-        backlog.HasSkips |= isSkipped && broker.IsUpgraded;
+        backlog.HasSkips |= isSkipped;
         broker.Queue(group, post, isOnline: broker.Rows.CountUnder(BrokerRows.Live(group)) > 0);
     }
 
@@ -82,42 +82,27 @@ static class SharedGroups
                 return false;
             var post = tx.ReadPost(row);
             broker.ChargeRead();
-            if (post.HasExpired(tx.Now) || broker.Eligibility(group, post)(session))
+            if (post.HasExpired(tx.Now) || broker.Eligibility(post)(session))
                 broker.AddUnlessExpired(session, broker.Dequeue(group, row).For(member));
-            else if (broker.IsUpgraded)
-                from = post.Number + 1;
             else
-            {
-                broker.Wake(group);
-                break;
-            }
+                from = post.Number + 1;
         }
         return true;
     }
 
-    /// <summary>Wakes a member that waits behind the first queued message. Below chain level 3, members wait instead
-    /// of skipping.</summary>
+    /// <summary>Wakes an idle member for the queued messages.</summary>
     static void Wake(this Broker broker, long group)
     {
-        if (broker.BacklogOf(group).HasSkips
-            || broker.Rows.Under(BrokerRows.Waiting(group)).FirstOrDefault() is not { } next)
-            return;
-        var isEligible = broker.IsUpgraded
-            ? _ => true : broker.Eligibility(group, broker.Transaction.ReadPost(next));
-        if (broker.LiveMembers(group).Where(broker.IsIdle).FirstOrDefault(isEligible) is { } member)
+        if (!broker.BacklogOf(group).HasSkips && broker.Rows.Under(BrokerRows.Waiting(group)).Any()
+            && broker.LiveMembers(group).FirstOrDefault(broker.IsIdle) is { } member)
             broker.Defer(new Job(JobKind.Pump, member.Id));
     }
 
-    /// <summary>Who may take a message: the members that may receive it. If no connected member may, then below chain
-    /// level 3 any one takes it and its hub drops it, because it would block the group under an older leader.</summary>
-    static Func<Session, bool> Eligibility(this Broker broker, long group, StoredPublication post)
+    /// <summary>Tests whether a member may receive a message.</summary>
+    static Func<Session, bool> Eligibility(this Broker broker, StoredPublication post)
     {
         string? topic = null;
-        bool? hasReceiver = null;
-        return session => MayReceive(session)
-            || !(broker.IsUpgraded || (hasReceiver ??= broker.LiveMembers(group).Any(MayReceive)));
-
-        bool MayReceive(Session session) => session.User == Call.Root
+        return session => session.User == Call.Root
             || broker.RightsOf(session).MayReceive(topic ??= Publication.Decode(broker.BytesOf(post)).Topic);
     }
 

@@ -115,14 +115,12 @@ static class Subscriptions
     public static bool HasRoom(this Broker broker) => broker.Transaction.HasSpace;
 
     static bool IsAtLimit(this Broker broker, Session session, string text, int limit)
-        => broker.Rows.CountUnder(BrokerRows.Subscriptions(session.Id))
-                >= (broker.IsUpgraded ? limit : Math.Min(limit, MqttLimits.AtomicSubscriptionsMax))
+        => broker.Rows.CountUnder(BrokerRows.Subscriptions(session.Id)) >= limit
             || (Topics.Split(text).Group is not null && session.Shares >= MqttLimits.AtomicSubscriptionsMax);
 
     static bool IsAllowed(this Broker broker, Session session, string text)
         => broker.RightsOf(session) is var rights && rights.MaySubscribe(text)
-            && (Topics.Split(text).Group is null
-                || (rights.MayEverReceive && (broker.IsUpgraded || !rights.IsDeniedAllTopics)));
+            && (Topics.Split(text).Group is null || rights.MayEverReceive);
 
     static void SetLive(this Broker broker, Subscription member, bool isLive)
     {

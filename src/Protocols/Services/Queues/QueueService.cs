@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -122,8 +121,7 @@ sealed class QueueService(TableTransaction tx, Input input)
     JsonObject SetAttributes(QueueRow queue)
     {
         var changed = queue.With(tx, input.Object("Attributes"));
-        if (queue.IsFifo && changed.Number("DelaySeconds") != queue.Number("DelaySeconds")
-            && tx.Level >= ChainLevel.Deployments)
+        if (queue.IsFifo && changed.Number("DelaySeconds") != queue.Number("DelaySeconds"))
             new Messages(tx, changed).ApplyDelay(from: TableTransaction.Sorted(tx.Now + 1));
         if (GivenPolicy() is { } policy)
             QueuePolicies.Put(tx, queue.Name, policy);

@@ -14,7 +14,7 @@ static class QueueSpace
 
     /// <summary>A quick test: if it is false, no queue has an <see cref="Obstacle"/>.</summary>
     public static bool MayBeFull(TableTransaction tx)
-        => tx.AreMessagesOnDisk && (tx.Rows.Bytes >= tx.Quotas.Queue || !tx.Rows.TryTrim());
+        => tx.Rows.IsPaged && (tx.Rows.Bytes >= tx.Quotas.Queue || !tx.Rows.TryTrim());
 
     /// <summary>Whether the queue has reached its own quota, which also stops moves from other queues.</summary>
     public static bool IsFull(TableTransaction tx, QueueRow queue)
@@ -37,7 +37,7 @@ static class QueueSpace
 
     public static void Require(TableTransaction tx, QueueRow queue)
     {
-        if (!tx.AreMessagesOnDisk)
+        if (!tx.Rows.IsPaged)
             tx.RequireSpace();
         else if (Obstacle(tx, queue) is { } obstacle)
             throw new Refusal(Refusal.OverLimit, obstacle);
@@ -50,7 +50,7 @@ static class QueueSpace
     /// <summary>Records whether the queue is nearly full, so that health checks need not measure every queue.</summary>
     public static void Review(TableTransaction tx, QueueRow queue)
     {
-        if (tx.AreMessagesOnDisk && BytesOf(tx, queue) >= Nearly(tx.Quotas.Queue))
+        if (tx.Rows.IsPaged && BytesOf(tx, queue) >= Nearly(tx.Quotas.Queue))
             tx.PutIndex(NearlyFull + queue.Name);
         else
             Forget(tx, queue);
@@ -63,7 +63,7 @@ static class QueueSpace
     {
         if (!tx.UsesLessThan(Nearly(tx.Account.BytesMax)))
             return $"the service table uses over {WarningPercent} % of its {tx.Account.BytesMax >> 20} MiB of memory";
-        if (tx.AreMessagesOnDisk && tx.Rows.PagedBytes >= Nearly(tx.Quotas.Total))
+        if (tx.Rows.IsPaged && tx.Rows.PagedBytes >= Nearly(tx.Quotas.Total))
             return $"queues use over {WarningPercent} % of the {tx.Quotas.Total >> 20} MiB that this node has for them";
         return tx.Rows.Under(NearlyFull).FirstOrDefault() is { } row
             ? $"the queue '{row.Key[NearlyFull.Length..]}' uses over {WarningPercent} % of its quota" : null;

@@ -19,7 +19,7 @@ static class SenderUsage
     /// <returns>Whom to charge; null if there is no quota.</returns>
     public static string? Admit(TableTransaction tx)
     {
-        if (tx.User == Call.Root || !tx.AreMessagesOnDisk)
+        if (tx.User == Call.Root || !tx.Rows.IsPaged)
             return null;
         var name = Principal.RoleOf(tx.User) is { } role ? Principal.NameOfRole(role) : tx.User;
         var sender = $"{name.ToLowerInvariant()} {Users.CallerSerial(tx)}";

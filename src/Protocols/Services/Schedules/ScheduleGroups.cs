@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -77,8 +76,6 @@ sealed class ScheduleGroups(TableTransaction tx, Input input)
     JsonObject Save(GroupRow group, Func<Dictionary<string, string>, Dictionary<string, string>> change)
     {
         var tags = change(group.Tags ?? []);
-        if (tags.Count > 0 || group.Name == Default)
-            tx.RequireLevel(ChainLevel.Deployments, "a tag on a schedule group");
         tx.Put(Prefix + group.Name, group with { Tags = tags.Count > 0 ? tags : null });
         return [];
     }

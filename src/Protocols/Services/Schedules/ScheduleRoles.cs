@@ -4,8 +4,8 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Schedules;
 
-/// <summary>Resolves the role that a schedule names. An unknown one is refused, with two exceptions for the programs
-/// of earlier releases: the schedule is already stored with it, or the network has never had a role.</summary>
+/// <summary>Resolves the role that a schedule names. An unknown one is refused, with two exceptions for programs that
+/// pass a placeholder: the schedule is already stored with it, or the network has never had a role.</summary>
 static class ScheduleRoles
 {
     /// <summary>The operation with which <c>quil doctor</c> finds the schedules that use an exception.</summary>

@@ -26,8 +26,7 @@ static class SettingsCalls
     public static Call EndRestart(Bytes32 member) => Of(nameof(EndRestart), new RestartRequest($"{member}", "", []));
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static SettingsState Read(Answer answer) => answer.Code == Refusal.NoAction
-        ? new(IsSupported: false, null, null) : SettingsJson.Default.Decode<SettingsState>(answer);
+    public static SettingsState Read(Answer answer) => SettingsJson.Default.Decode<SettingsState>(answer);
 
     static Call Of<T>(string action, T input)
         => new Call(Service, action, Call.Root, "", SettingsJson.Default.Encode(input)).Idempotent();
@@ -61,7 +60,7 @@ sealed record RestartLease(string Member, string Name, long Began)
     public const string Key = "server-restart";
 }
 
-/// <param name="IsSupported">Whether the chain's level allows shared settings.</param>
+/// <param name="IsSupported">Always true. A member of the previous level shares nothing without it.</param>
 sealed record SettingsState(bool IsSupported, NetworkSettings? Settings, RestartLease? Restart);
 
 /// <summary>Property names are a stored format.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -9,9 +8,8 @@ namespace QuilActors.Protocols.Services.Settings;
 /// It does not interpret a setting: each server decides which ones it accepts.</summary>
 sealed class SettingsService(TableTransaction tx, Input input)
 {
-    public const int Level = ChainLevel.Longevity, BytesMax = 128 << 10;
+    public const int BytesMax = 128 << 10;
     public const long RestartMsMax = 5 * TimeSpan.MillisecondsPerMinute;
-    public const string Subject = "a shared setting";
 
     static readonly TimeSpan WatchMax = TimeSpan.FromSeconds(20);
 
@@ -43,12 +41,11 @@ sealed class SettingsService(TableTransaction tx, Input input)
             default:
                 throw Refusal.UnknownAction(action);
         }
-        return SettingsJson.Default.ToOutput(new SettingsState(tx.Level >= Level, Stored, Restart));
+        return SettingsJson.Default.ToOutput(new SettingsState(IsSupported: true, Stored, Restart));
     }
 
     void Change(SettingsChange change)
     {
-        tx.RequireLevel(Level, Subject);
         tx.RequireAdminSpace();
         var stored = Stored
             ?? new(0, change.Initial.ToDictionary(static one => one.Key, static one => new SharedValue(one.Value, 0)));
@@ -65,7 +62,6 @@ sealed class SettingsService(TableTransaction tx, Input input)
 
     void BeginRestart(RestartRequest request)
     {
-        tx.RequireLevel(Level, Subject);
         if (Restart is { } other && other.Member != request.Member)
             throw new Refusal(SettingsCalls.NotNow, $"{other.Name} restarts first");
         var count = tx.Members.Count;

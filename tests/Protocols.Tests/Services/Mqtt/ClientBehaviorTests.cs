@@ -108,18 +108,16 @@ public sealed class ClientBehaviorTests
         Assert.True(Assert.Single(client.Messages) is { Topic: Text, UserProperties: [{ Name: Text }] });
     }
 
-    [Theory]
-    [InlineData(2, 6)]
-    [InlineData(3, 9)]
-    public void Empty_correlation_data_is_delivered_from_level_3_on(int level, int packetBytes)
+    [Fact]
+    public void Empty_correlation_data_is_delivered()
     {
-        var world = new MqttWorld(level: level);
+        var world = new MqttWorld();
         var client = new Client(world).Connect();
         client.Subscribe(0, "t");
         var before = client.BytesSent;
         client.Write(Convert.FromHexString("300700017403090000"));
         world.Run();
-        Assert.Equal(packetBytes, client.BytesSent - before);
+        Assert.Equal(9, client.BytesSent - before);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
 using QuilActors.Protocols.Services.Mqtt;
@@ -139,9 +140,9 @@ public sealed class FailureTests
     }
 
     [Fact]
-    public void Messages_are_json_below_level_3_and_are_delivered_in_order_after_it_is_reached()
+    public void Messages_that_are_stored_as_json_are_delivered_in_order()
     {
-        var world = new MqttWorld(3, level: 2);
+        var world = new MqttWorld(3);
         var writer = new Client(world, world.Followers[0]).Connect();
         var reader = new Client(world, world.Followers[1]) { Answers = false }.Connect("reader", 600);
         reader.Subscribe(1, "t");
@@ -150,15 +151,34 @@ public sealed class FailureTests
         reader.Break();
         writer.Publish("t", "waiting");
         world.Run();
-        Assert.All([BrokerRows.AllFlying, BrokerRows.AllWaiting, BrokerRows.Retained],
-            prefix => Assert.Equal((byte)'{', Assert.Single(world.Leader.Node.Log.Rows.Under(prefix)).Value![0]));
-        world.Table.Level = 3;
+        world.Table.Store(tx =>
+        {
+            foreach (var prefix in (string[])[BrokerRows.AllFlying, BrokerRows.AllWaiting, BrokerRows.Retained])
+            {
+                var row = Assert.Single(tx.Rows.Under(prefix));
+                tx.Put(row.Key, tx.ReadPost(row));
+            }
+        });
         writer.Publish("t", "new");
         world.Run();
         reader = new Client(world, world.Followers[1]).Connect("reader", 600);
         reader.Subscribe(1, "t");
         world.Run();
         Assert.Equal(["in flight", "waiting", "new", "in flight"], reader.Texts);
+    }
+
+    [Fact]
+    public void A_batch_in_json_is_run()
+    {
+        var world = new MqttWorld();
+        var reader = new Client(world).Connect();
+        reader.Subscribe(1, "t");
+        var message = new Publication("t", "x"u8.ToArray(), 1, false).Encode();
+        var batch = new Batch(1, 1, 0, [new(HubCommandKind.Publish, 1) { Message = message }]);
+        var json = JsonSerializer.SerializeToUtf8Bytes(batch, MqttJson.Default.Batch);
+        world.Leader.Node.Ask(HubCalls.Of(batch) with { Input = json }).Open();
+        world.Run();
+        Assert.Equal(["x"], reader.Texts);
     }
 
     [Fact]

@@ -47,12 +47,10 @@ public sealed class ManySubscriptionsTests
     }
 
     [Fact]
-    public void The_limit_is_100_below_level_3_and_for_shared_subscriptions()
+    public void The_limit_is_100_for_shared_subscriptions()
     {
-        var world = new MqttWorld(level: 2);
+        var world = new MqttWorld();
         var client = new Client(world).Connect();
-        Assert.Equal([1, 0x97], client.Subscribe(1, Filters[..101])[^2..]);
-        world.Table.Level = 3;
         Assert.Equal([1, 1], client.Subscribe(1, Filters[..101])[^2..]);
         Assert.Equal([1, 0x97], client.Subscribe(1, [.. Filters[..101].Select(one => "$share/g/" + one)])[^2..]);
         world.AssertNothingIsLeft();

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Mqtt;
@@ -12,9 +11,9 @@ sealed class MqttWorld
 {
     public const string RootKey = "root", RootSecret = "secret";
 
-    public MqttWorld(int nodes = 1, int seed = 1, long bytesMax = 512 << 20, int level = ChainLevel.Highest)
+    public MqttWorld(int nodes = 1, int seed = 1, long bytesMax = 512 << 20)
     {
-        Table = new TableWorld(nodes, seed, bytesMax: bytesMax) { Level = level };
+        Table = new TableWorld(nodes, seed, bytesMax: bytesMax);
         Sites = [.. Table.Nodes.Select((node, i) => new Site(Table, node, (100 * seed) + i))];
         Table.Run(10, () => Table.Leader is not null);
     }
@@ -78,7 +77,7 @@ sealed class MqttWorld
         {
             if (Node.Desk is null)
                 return;
-            (Hub.Steady, Hub.Level) = (TimeSpan.FromMilliseconds(_table.Now), _table.Level);
+            Hub.Steady = TimeSpan.FromMilliseconds(_table.Now);
             Hub.Now = new Instant((_table.Start + Hub.Steady).UtcTicks);
             input(Hub);
             if (!_isFlushAsked)

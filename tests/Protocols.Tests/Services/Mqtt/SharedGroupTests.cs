@@ -4,14 +4,11 @@ namespace QuilActors.Protocols.Tests.Services.Mqtt;
 
 public sealed class SharedGroupTests
 {
-    MqttWorld _world = new();
+    readonly MqttWorld _world = new();
 
-    [Theory]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void A_group_gives_each_message_to_a_member_that_may_receive_it(int level)
+    [Fact]
+    public void A_group_gives_each_message_to_a_member_that_may_receive_it()
     {
-        _world = new(level: level);
         var (first, second) = (Join(User("ann", "t/*b"), "first"), Join(User("bob", "t/a*"), "second"));
         Publish("t/a", "t/a", "t/a", "t/ab", "t/b", "t/b", "t/a");
         Assert.Equal((4, 2), (first.Messages.Count, second.Messages.Count));

@@ -1,7 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Logs;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
@@ -16,8 +15,6 @@ namespace QuilActors.Simulation.Tests.Mishaps;
 /// <summary>Each record is an event, which is listed and reaches the operator's channel.</summary>
 sealed class AlertPart(Cluster cluster, OutsideServices outside) : Part("events and notifications", cluster)
 {
-    public override int Level => AlertService.Level;
-
     public override bool IsRestored => false;
 
     public override async Task WriteAsync(SimNode node, string record)
@@ -41,8 +38,6 @@ sealed class AlertPart(Cluster cluster, OutsideServices outside) : Part("events 
 sealed class LogPart(Cluster cluster) : Part("logs and samples", cluster)
 {
     readonly Dictionary<string, long> _times = [];
-
-    public override int Level => ChainLevel.Longevity;
 
     public override bool IsRestored => false;
 

@@ -78,8 +78,6 @@ sealed class SettingsPart(Cluster cluster, SimSettings servers) : Part("shared s
 {
     readonly Dictionary<string, int> _paths = [];
 
-    public override int Level => SettingsService.Level;
-
     public override Task WriteAsync(SimNode node, string record)
     {
         _paths[record] = Enumerable.Range(0, int.MaxValue).Except(_paths.Values).First();
