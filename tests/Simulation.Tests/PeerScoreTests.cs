@@ -21,13 +21,10 @@ public sealed class PeerScoreTests : IDisposable
 
     public void Dispose() => _world.Dispose();
 
-    [Theory]
-    [InlineData(ChainLevel.Resilience)]
-    [InlineData(ChainLevel.Longevity)]
-    public void Wrong_data_lowers_a_score_which_outlasts_a_crash_from_its_level(int level)
+    [Fact]
+    public void Wrong_data_lowers_a_score_which_outlasts_a_crash()
     {
-        var network = HouseNetwork.Build(
-            _world, 3, HouseSettings.Devnet with { Level = level, AdminTurn = TimeSpan.FromSeconds(2) });
+        var network = HouseNetwork.Build(_world, 3, HouseSettings.Devnet with { AdminTurn = TimeSpan.FromSeconds(2) });
         var (honest, liar) = (network.IdentityOf(_world.Nodes[1]).PeerId, network.IdentityOf(_world.Nodes[2]).PeerId);
         network.Invariants.Dishonest.Add(liar);
         Run(40);
@@ -38,12 +35,12 @@ public sealed class PeerScoreTests : IDisposable
             _world.After(TimeSpan.Zero, () => TopicsOf(_world.Nodes[2]).Tell(new Publish(topic, new byte[9])));
         Run(60);
         Assert.True(ScoreOf(liar) is { Score: < -200, Work: { WrongProofs: > 0.9, WrongFrames: > 0.9 } });
-        Assert.Equal(level == ChainLevel.Longevity ? 1 : 0, Writes());
+        Assert.Equal(1, Writes());
 
         Observer.Crash(CrashMode.LoseUnsynced);
         Observer.Start();
         Run(20);
-        Assert.Equal(level == ChainLevel.Longevity, ScoreOf(liar).Score < -200);
+        Assert.True(ScoreOf(liar).Score < -200);
         Assert.InRange(ScoreOf(honest).Score, 0, 200);
     }
 

@@ -115,7 +115,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
             foreach (var peer in list.Items)
                 _core.Peers.OnConnected(KeyOf(peer.Id));
         });
-        // The level says that members speak the protocol. One that is starting may not list it yet.
+        // Every member speaks the protocol, but one that is starting may not list it yet.
         Input<PeerIdentified>(fact => _core.Peers.OnConnected(KeyOf(fact.Peer)));
         Input<PeerDisconnected>(fact =>
         {

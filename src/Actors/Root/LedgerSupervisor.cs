@@ -55,8 +55,7 @@ static class LedgerSupervisor
         var topics = system.ActorOf(TopicsManager.Props(identity, ports.Topics with { Signatures = signatures }, net,
             unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
-        system.ActorOf(PenaltyActor.Props(
-            topics, ports.Topics.Router.Score, genesis, () => exchange.Report.Final?.State.Level ?? 0), "penalties");
+        system.ActorOf(PenaltyActor.Props(topics, ports.Topics.Router.Score, genesis), "penalties");
         var chain = new ChainSettings
         {
             Genesis = genesis,

@@ -62,8 +62,7 @@ static class NodeSupervisor
             ports.Identity, ports.Topics with { Signatures = ports.Signatures }, net,
             unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
-        system.ActorOf(PenaltyActor.Props(
-            topics, ports.Topics.Router.Score, ports.Genesis, () => LevelStatus.Of(system).Level), "penalties");
+        system.ActorOf(PenaltyActor.Props(topics, ports.Topics.Router.Score, ports.Genesis), "penalties");
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
         system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
@@ -146,6 +145,8 @@ static class NodeSupervisor
     /// <summary>Registers the event codecs of all persistent actors. Call it once per system.</summary>
     public static void RegisterCodecs(ActorSystem system)
     {
+        ShardCodecs.Register(system);
+        system.Events().Register(new PlainBatchCodec());
         OsSupervisor.RegisterCodecs(system);
         system.Events().Register(new CanonicalCodec<HistorySaved>(HistorySaved.Manifest));
         system.Events().Register(KeyJournal.Codec);

@@ -25,15 +25,14 @@ sealed class PenaltyActor : ReceiveActor, IInspectable
     readonly NetworkTime _time = NetworkTime.Of(Context.System);
     readonly IActorRef _topics;
     readonly PeerScoreSettings _settings;
-    readonly Func<int> _level;
     readonly PenaltyRecord _empty;
     PenaltyRecord? _stored;
     Instant _pausedUntil;
     bool _isBusy;
 
-    PenaltyActor(IActorRef topics, PeerScoreSettings settings, Genesis genesis, Func<int> level)
+    PenaltyActor(IActorRef topics, PeerScoreSettings settings, Genesis genesis)
     {
-        (_topics, _settings, _level) = (topics, settings, level);
+        (_topics, _settings) = (topics, settings);
         _empty = new(PenaltyRecord.RulesOf(ChainLevel.Highest, genesis.Recoveries.Count()), default, []);
         Receive<ScoreList>(OnScores);
         Receive<Loaded>(loaded =>
@@ -51,9 +50,8 @@ sealed class PenaltyActor : ReceiveActor, IInspectable
 
     public static CanonicalCodec<PenaltyRecord> Codec { get; } = new("qa.penalties/1");
 
-    /// <param name="level">The chain's final level. Version 0.5.0 cannot read the event.</param>
-    public static Props Props(IActorRef topics, PeerScoreSettings settings, Genesis genesis, Func<int> level)
-        => NodeProps.Of(() => new PenaltyActor(topics, settings, genesis, level));
+    public static Props Props(IActorRef topics, PeerScoreSettings settings, Genesis genesis)
+        => NodeProps.Of(() => new PenaltyActor(topics, settings, genesis));
 
     public IReadOnlyDictionary<string, object?> Inspect()
         => new Dictionary<string, object?> { ["stored"] = _stored?.Items.Count };
@@ -72,8 +70,7 @@ sealed class PenaltyActor : ReceiveActor, IInspectable
             return;
         if (_stored is null)
             Load();
-        else if (scores.Penalties is { } actual && _level() >= ChainLevel.Longevity
-            && !_stored.Predicts(actual, _time.Wall, _settings))
+        else if (scores.Penalties is { } actual && !_stored.Predicts(actual, _time.Wall, _settings))
             Save(_empty with { At = _time.Wall, Items = actual });
     }
 

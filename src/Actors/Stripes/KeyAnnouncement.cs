@@ -23,7 +23,7 @@ sealed class KeyAnnouncement(StorageScope scope, MarketAccess access)
             return null;
         return $"holder {holder.Name} may still accept a revoked node or an earlier key: " + failure.Fault switch
         {
-            HolderFault.Unauthorized => "it refuses this member; upgrade it, or replace it if a thief was there first",
+            HolderFault.Unauthorized => "it refuses this member; replace it if a thief was there first",
             HolderFault.Unreachable => $"{failure.Reason}; the members tell it when it answers",
             _ => failure.Reason,
         };

@@ -100,7 +100,7 @@ sealed class StorageSupervisor : ReceiveActor
 
     void Run(StorageCommand command)
     {
-        if ((CheckLevel(command) ?? (_isInUse ? null : AnswerWithoutHolders(command))) is { } answer)
+        if (!_isInUse && AnswerWithoutHolders(command) is { } answer)
             Sender.Tell(answer);
         else if (command is GetStorageStatus or CheckStorage or GetJoinedMarket or AnnounceKeys)
             Background.Pipe(() => ExecuteAsync(command), Sender, failure: RefusalOf);
@@ -120,28 +120,14 @@ sealed class StorageSupervisor : ReceiveActor
         _ => Commands.RunAsync(command),
     };
 
-    /// <summary>Older members can neither read a rented holder nor dial through a relay.</summary>
-    static StorageRefused? CheckLevel(StorageCommand command)
-    {
-        var feature = command switch
-        {
-            JoinMarket => "markets",
-            AddHolder add when add.Address.Contains("/p2p-circuit", StringComparison.Ordinal) => "relayed holders",
-            _ => null,
-        };
-        return feature is null || LevelStatus.Of(Context.System).Level >= ChainLevel.Market ? null
-            : new StorageRefused(StorageRefusal.Conflict,
-                $"{feature} need chain level {ChainLevel.Market}; upgrade all members, then run `quil upgrade finish`");
-    }
-
     static object? AnswerWithoutHolders(StorageCommand command) => command switch
     {
         GetStorageStatus or DropUnknownPieces => new StorageStatusView(),
         GetJoinedMarket => MarketAccess.NotJoined,
         AnnounceKeys => new KeysAnnounced([], IsMarketPending: false),
         CheckStorage => new StorageCheckView(new StorageStatusView(), [], IsTruncated: false),
-        _ when LevelStatus.Of(Context.System).Level < ChainLevel.Stripes => new StorageRefused(StorageRefusal.Conflict,
-            $"holders need chain level {ChainLevel.Stripes}; upgrade all members, then run `quil upgrade finish`"),
+        _ when LevelStatus.Of(Context.System).Chain < ChainLevel.Stripes => new StorageRefused(StorageRefusal.Conflict,
+            $"holders need chain level {ChainLevel.Stripes}; run `quil upgrade finish`"),
         _ => null,
     };
 

@@ -40,8 +40,8 @@ static class ConsensusVerbs
             Print(print, view);
             context.Say(parsed, view.State == SeatsView.Closed
                 ? "the notice begins once more than two thirds of the Active members have voted for the same terms"
-                : "tell all holders and accounts to upgrade: earlier releases cannot read the market from frame "
-                    + $"{view.OpensAt}; from then on, publish `quil market file` regularly, because it expires");
+                : $"consensus opens at frame {view.OpensAt}; from then on, publish `quil market file` regularly, "
+                    + "because it expires");
         }, target, bond, yes);
     }
 

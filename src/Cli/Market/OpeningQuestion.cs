@@ -48,7 +48,7 @@ static class OpeningQuestion
         }
         catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
         {
-            // A node of an earlier release, or a holder.
+            // A holder has no such routes.
             return null;
         }
     }

@@ -68,10 +68,11 @@ sealed class RotationEndpoints(AdminContext context)
 
     void RequireReady()
     {
-        if (LevelStatus.Of(context.System).Level < ChainLevel.Safety)
+        // Below it, the chain can neither kick an excluded member nor replace the key of its deals.
+        if (LevelStatus.Of(context.System).Chain < ChainLevel.Safety)
         {
             throw new AdminException(409, AdminErrors.Conflict, $"a rotation needs chain level {ChainLevel.Safety}",
-                "upgrade all members and holders, then run `quil upgrade finish`");
+                "run `quil upgrade finish`");
         }
         // The new key would take the holders away from the restored members, and these would stay read-only.
         if (FenceStatus.Of(context.System).Fence is { IsSuperseded: true } fence)
@@ -126,9 +127,7 @@ sealed class RotationEndpoints(AdminContext context)
                 counts[(int)SecretKind.Roles], counts[(int)SecretKind.KmsKeys], await ListAsync(table, SecretKind.Apps),
                 await ListAsync(table, SecretKind.KmsKeys), await ListAsync(table, SecretKind.Certificates))
             {
-                // Below that level, the table's leader may run a release that only deletes the keys.
-                RevokesCertificates = context.Certificates is not null
-                    && LevelStatus.Of(context.System).Level >= ChainLevel.Resilience,
+                RevokesCertificates = context.Certificates is not null,
                 RemovedHosts = replaced.RemovedHosts,
             };
         }

@@ -32,7 +32,7 @@ sealed class KeyAgreement(KeyAcceptor own)
         if (change.IsIn(History))
             return null;
         if (!Peers.AreChangesAllowed)
-            return "members of an earlier release would ignore this; run `quil upgrade finish` first";
+            return "the chain's level is too low for a change of keys; run `quil upgrade finish` first";
         if (!own.IsVoter(own.Self) || Peers.Review().IsExcluded)
             return "this node is not an active member; ask one with --node";
         return own.ObstacleTo(change) ?? (History.With(change).Excludes(own.Self)

@@ -19,7 +19,7 @@ sealed class KeyPeers(KeyAcceptor own)
     /// <summary>The members, active or not.</summary>
     public IReadOnlyList<Bytes32> Members { get; set; } = [];
 
-    /// <summary>Whether the chain's level allows changes. Before that, members may not speak the protocol.</summary>
+    /// <summary>Whether the chain's rules can kick an excluded member. Until then, no key history changes.</summary>
     public bool AreChangesAllowed { get; set; }
 
     KeyHistory History => own.Ring.History;

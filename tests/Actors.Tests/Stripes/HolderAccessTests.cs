@@ -74,22 +74,22 @@ public sealed class HolderAccessTests
     }
 
     [Fact]
-    public async Task A_holder_with_an_older_program_stays_usable_but_proves_no_epoch()
+    public async Task A_holder_that_cannot_store_the_certificate_stays_usable_but_proves_no_epoch()
     {
-        var (piece, keys, isOld) = (await _h.StoreAsync(), Rotate(Rotate(First, Owner), Owner), true);
+        var (piece, keys, fails) = (await _h.StoreAsync(), Rotate(Rotate(First, Owner), Owner), true);
         var member = new HolderClient((_, head, _, _) =>
         {
             var reader = new CanonicalReader(head);
             HolderCredential.Read(ref reader);
             return Task.FromResult<HolderResult<HolderBytes>>(new HolderBytes(
-                isOld && reader.U8() == (byte)HolderRequest.Kind.SetKeys
+                fails && reader.U8() == (byte)HolderRequest.Kind.SetKeys
                     ? HolderResponse.Of(HolderFault.Unauthorized) : _h.Core.Serve(_h.Member, head, _h.Now)));
         }, _h.Member, () => keys, 0, _h.Random.Next);
         Assert.Equal(0, (await member.AmendAsync(_h.Address, _h.Deal, [], [])).Value!.KeyEpoch);
         Assert.True(await _h.ClientOf(_h.NewKey(), epoch: 7).HasAsync(_h.Address, piece));
         Assert.Equal(0u, (await member.StatusAsync(_h.Address)).Value!.Epoch);
 
-        isOld = false;
+        fails = false;
         await member.StatusAsync(_h.Address);
         Assert.Equal((2, keys.Certificate), (member.KeyEpochAt(_h.Options.Key), _h.Core.Log.Certificate));
     }

@@ -25,9 +25,7 @@ sealed class DealMaker(
 
     public async Task<StorageSupply> RunAsync(StorageDemand demand)
     {
-        if (LevelStatus.Of(system).Level < ChainLevel.Market)
-            return StorageSupply.None;
-        if (demand.Catalog.Fence is null && ports.Steady >= _ownDue
+        if (LevelStatus.Of(system).Chain >= ChainLevel.Market && demand.Catalog.Fence is null && ports.Steady >= _ownDue
             && (_own is not null || demand.Holders.Any(static one => !one.Record.IsRented)))
             await UpdateOwnAsync(demand);
         if (demand.Catalog.Market is not { } choice)

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 
@@ -42,7 +41,7 @@ sealed class PaymentActor : ReceiveActor, IWithTimers
 
     void Report()
     {
-        if (_meter.Take() is [_, ..] reads && _ports.Level.Now >= ChainLevel.Resilience)
+        if (_meter.Take() is [_, ..] reads)
             Background.Run(() => ReportAsync(reads));
     }
 

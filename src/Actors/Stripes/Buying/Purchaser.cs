@@ -173,7 +173,7 @@ sealed class Purchaser(
         foreach (var request in requests)
         {
             var refusal = await market.SubmitAsync(request, position);
-            // Anyone can send the account a coin that is not worth its fee, and an older ledger releases nothing.
+            // Anyone can send the account a coin that is not worth its fee, and a low level releases nothing.
             if (refusal is null || request is FundEscrow or ReleaseAllowance)
                 _planner.Pending.Add(request, position.Head);
             else

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -20,8 +19,6 @@ sealed class VoucherPayer(IStewardPorts ports, Func<AccountKeys> keys)
     /// <summary>Takes the account's newest position. Nothing is paid before the first call.</summary>
     public async Task<VoucherPlan> PlanAsync(MarketFile market, MarketPosition position, UInt128 budget)
     {
-        if (ports.Level.Now < ChainLevel.Resilience)
-            return VoucherPlan.None;
         var isUsed = position.Deals.Any(static deal => deal.Vouchers != default);
         var records = isUsed ? await ports.QueryAsync(static catalog => catalog.Vouchers) : [];
         lock (_gate)
@@ -30,8 +27,7 @@ sealed class VoucherPayer(IStewardPorts ports, Func<AccountKeys> keys)
                 _book = new VoucherBook(market.Filter, market.Terms, position);
             _book.Observe(position);
             _book.Load(budget, records);
-            // A steward of version 0.5.0 would not withdraw a notice.
-            return ports.Level.Now < ChainLevel.Longevity ? _book.Plan() with { Unused = [] } : _book.Plan();
+            return _book.Plan();
         }
     }
 

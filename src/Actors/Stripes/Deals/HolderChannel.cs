@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Stripes;
 
 /// <summary>Sends requests with a credential that the holder accepts. A holder that refuses the current key is given
-/// its certificate. One that cannot store that, for its older program or failed disk, still gets an earlier key's
-/// credential, so that its pieces stay readable. Thread-safe.</summary>
+/// its certificate. One whose failed disk cannot store that still gets an earlier key's credential, so that its
+/// pieces stay readable. Thread-safe.</summary>
 /// <param name="epoch">The account epoch.</param>
 sealed class HolderChannel(HolderLink link, Bytes32 member, Func<AccountKeys> keys, uint epoch)
 {

@@ -71,7 +71,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, Func<AccountKeys> key
 
     /// <summary>Like <see cref="PutAsync"/>, for a piece that the holder may still have, unlisted or in its trash.
     /// </summary>
-    /// <returns>Null once the holder has verified it. An older program answers that it is malformed.</returns>
+    /// <returns>Null once the holder has verified it.</returns>
     public async Task<HolderFailure?> ReclaimAsync(HolderAddress holder, PieceEntry piece)
         => (await SendAsync(holder, new HolderRequest.Reclaim(piece))).Failure;
 

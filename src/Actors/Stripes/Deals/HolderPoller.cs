@@ -21,9 +21,9 @@ sealed class HolderPoller(
     Action<HolderStep> run, IActorRef? tickets)
 {
     const string NeedsUpgradedMarket
-        = "if the market has not finished its upgrade from 0.4.0, offer no read price and no cores until it has";
+        = "while the market's chain is below level 6, offer no read price and no cores";
 
-    /// <summary>For a member that has no market, because its program or its chain's level is older.</summary>
+    /// <summary>For a member that has no market, because its chain's level is too low.</summary>
     static readonly TimeSpan GenesisRetry = TimeSpan.FromMinutes(1);
 
     readonly Queue<Bytes32[]> _pages = new();

@@ -39,7 +39,7 @@ sealed class AccountReader(ActorSystem system, StorageScope scope)
         {
             MemberKeys = [scope.Ports.Identity.PublicKey],
             ShardBits = cut.Placement.ShardBits,
-            Level = Math.Max(ChainLevel.Stripes, LevelStatus.Of(system).Level),
+            Level = LevelStatus.Of(system).Level,
         }),
         Epoch = scope.Ports.Genesis.AccountEpoch,
         RootAccessKey = scope.Ports.RootAccessKey(),

@@ -1,8 +1,6 @@
 using Akka.Actor;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
@@ -133,8 +131,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     async Task<SegmentChain?> TryStoreChangesAsync(
         Func<IAsyncEnumerable<RecoverySegment>> export, RecoveryState state, StoragePin pin)
     {
-        if (LevelStatus.Of(system).Level < ChainLevel.Resilience || state.Current is not { } previous
-            || previous.KeyEpoch != scope.Ports.Keys.Current.Epoch
+        if (state.Current is not { } previous || previous.KeyEpoch != scope.Ports.Keys.Current.Epoch
             || previous.Last.Stripes.Sum(static stripe => stripe.Roots.Count) > InheritedPiecesMax
             || RecoveryPins.ToExtend(state.Pins, previous.Point.Number, pin.Number) is not { } extended
             || await new PreviousPoint(system, scope, state, previous).TryExtendAsync(SegmentBytes) is not { } changes)

@@ -8,6 +8,7 @@ namespace QuilActors.Actors.Stripes;
 /// may run in parallel.</summary>
 sealed class AmendmentLog(IStewardPorts ports)
 {
+    /// <summary>A network that began at a lower level may have amended lists without an intent.</summary>
     bool IsComplete => ports.Level.First >= ChainLevel.Safety;
 
     /// <summary>Updates <see cref="HolderMonitor.Checked"/>. A foreign list is checked each time, since an operator may
@@ -36,7 +37,7 @@ sealed class AmendmentLog(IStewardPorts ports)
             return false;
         var intents = await IntentsAsync(holder);
         var isFirst = !IsComplete && intents.Length == 0;
-        if (isFirst && (ports.Level.Now < ChainLevel.Safety || holder.MayBeAhead))
+        if (isFirst && holder.MayBeAhead)
             return true;
         // Just after an upgrade, another steward may not know yet that it has to record its amendments.
         var intent = AmendmentIntent.Next(holder.Key, ports.Key, intents, holder.Pieces.Deal, changes);

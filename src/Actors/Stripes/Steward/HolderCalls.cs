@@ -144,13 +144,9 @@ sealed class HolderCalls(IStewardPorts ports)
 
     async Task<HolderFailure?> ReclaimAsync(HolderAddress holder, PieceEntry piece)
     {
-        var refusal = await ports.Holders.ReclaimAsync(holder, piece);
-        if (refusal is { Fault: not HolderFault.Malformed })
+        if (await ports.Holders.ReclaimAsync(holder, piece) is { } refusal)
             return refusal;
         var read = await ports.Holders.GetPieceAsync(holder, piece);
-        // A holder of an earlier release lists only what was just put.
-        if (read.IsOk && refusal is not null)
-            return await ports.Holders.PutAsync(holder, piece.Root, read.Value.Bytes);
         read.Value?.Lent?.GiveBack();
         return read.Failure;
     }

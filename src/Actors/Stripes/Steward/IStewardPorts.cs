@@ -16,7 +16,7 @@ interface IStewardPorts
 
     uint AccountEpoch { get; }
 
-    /// <summary>The chain level of the genesis, and the current one.</summary>
+    /// <summary>The level of the genesis, and the one that decides the formats now.</summary>
     (int First, int Now) Level { get; }
 
     RecoveryCipher Cipher { get; }

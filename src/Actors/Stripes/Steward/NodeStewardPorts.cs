@@ -64,7 +64,7 @@ sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : ISteward
 
     public async Task WriteAsync(IReadOnlyList<OpBody> ops)
     {
-        if (ops.Count > 0 && LevelStatus.Of(system).Level < ChainLevel.Stripes)
+        if (ops.Count > 0 && LevelStatus.Of(system).Chain < ChainLevel.Stripes)
             throw new StorageUnavailableException("this member is still catching up with the chain");
         if (await _shards.WriteAsync(ops) is { } failure)
             throw new StorageUnavailableException(failure.Message);

@@ -53,8 +53,6 @@ sealed class WorkExchange(
             if (IsLate())
                 return Late;
             var answer = await scope.Holders.WorkAsync(_address, request);
-            if (answer.Failure?.Fault == HolderFault.Malformed && run.Module.Length > AppLimits.CodeBytesMax)
-                return new WorkAttempt.Failed($"its version takes modules of up to {AppLimits.CodeBytesMax >> 20} MiB");
             if (!answer.IsOk)
                 return new WorkAttempt.Failed(answer.Failure.Reason);
             switch (answer.Value.State)

@@ -37,14 +37,12 @@ static class PurchaseStatus
     }
 
     /// <summary>Adds the steward's figures about vouchers, and a warning if reads are not paid for.</summary>
-    /// <param name="vouchers">Null if no deal uses them, or the members cannot sign any yet.</param>
+    /// <param name="vouchers">Null if no deal uses them.</param>
     public static PurchaseView WithVouchers(PurchaseView view, VoucherView? vouchers)
     {
         var cause = vouchers switch
         {
             _ when view.BudgetUnits == 0 => null,
-            null when view.Deals.Any(static deal => deal.ReadPriceUnits > 0 && deal.LimitBytes > 0)
-                => "upgrade all members, then run `quil upgrade finish`",
             null or { LeavesReadsUnpaid: false } => null,
             _ when vouchers.TermReadUnits + (uint)view.Deals.Count > vouchers.TermReadBudgetUnits
                 => "this term's budget is used up; raise it with `quil account join --budget QUIL`",

@@ -22,7 +22,7 @@ sealed record HolderRecord(
 
     const byte Version = 1, RentedVersion = 2;
 
-    /// <summary>It has or had a deal on the account's market. This needs chain level 4.</summary>
+    /// <summary>It has or had a deal on the account's market.</summary>
     public bool IsRented { get; init; }
 
     public static HolderRecord Rented(Bytes32 key, IReadOnlyList<string> addresses)

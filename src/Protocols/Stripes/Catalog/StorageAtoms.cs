@@ -15,8 +15,8 @@ sealed record StoragePin(Bytes32 Id, ulong Number, Instant? Completed = null, ul
     public ulong Oldest => Base ?? Number;
 }
 
-/// <summary>Writes and reads the atoms of stripes, holders, pins and the code. All need chain level 2. Setting a
-/// register of a removed stripe or pin has no effect.</summary>
+/// <summary>Writes and reads the atoms of stripes, holders, pins and the code. Setting a register of a removed stripe
+/// or pin has no effect.</summary>
 static class StorageAtoms
 {
     static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
@@ -53,7 +53,6 @@ static class StorageAtoms
     public static OpBody CompletePin(Bytes32 pin, Instant at)
         => new SetValue(KeyOf(pin), 0, Completed, Value.OfI64(at.Ticks));
 
-    /// <summary>Needs chain level 6.</summary>
     public static OpBody SetPinBase(Bytes32 pin, ulong number)
         => new SetValue(KeyOf(pin), 0, Base, Value.OfI64((long)number));
 
@@ -75,26 +74,25 @@ static class StorageAtoms
     /// <summary>Members then keep all new blocks.</summary>
     public static OpBody ClearCode() => new SetValue(Root, 0, Code, null);
 
-    /// <summary>Needs chain level 4. It is a vertex of its own, which recovery points copy like any other.</summary>
+    /// <summary>It is a vertex of its own, which recovery points copy like any other.</summary>
     public static IReadOnlyList<OpBody> SetMarket(MarketChoice market)
         => [AddRoot, Add(MarketAddress, Vocabulary.StorageMarket, []), Set(MarketAddress, Choice, market.Write)];
 
-    /// <summary>Programs below chain level 5 ignore this register.</summary>
     public static OpBody SetCheckpoint(TrustedCheckpoint checkpoint)
         => Set(MarketAddress, Checkpoint, checkpoint.Write);
 
-    /// <summary>Programs below chain level 5 ignore this register, and recovery points leave it out.</summary>
+    /// <summary>Recovery points leave it out.</summary>
     /// <param name="fence">Null lifts it, and leaves an empty value.</param>
     public static OpBody SetFence(AccountFence? fence) => Set(Root.Id.Data, Fence, writer => fence?.Write(writer));
 
-    /// <summary>Needs chain level 5. Each member has its own vertex for a holder, so writes never compete.</summary>
+    /// <summary>Each member has its own vertex for a holder, so writes never compete.</summary>
     public static IReadOnlyList<OpBody> SetIntent(AmendmentIntent intent)
     {
         var address = IntentAddress.Of(CatalogTable.Pair(intent.Holder, intent.Member));
         return [Add(address, Vocabulary.Amendment, []), Set(address, Intent, intent.Write)];
     }
 
-    /// <summary>Needs chain level 6. Recovery points leave it out.</summary>
+    /// <summary>Recovery points leave it out.</summary>
     public static IReadOnlyList<OpBody> SetVoucher(VoucherRecord record)
     {
         var address = VoucherAddress.Of(CatalogTable.Pair(record.Market, record.Holder));

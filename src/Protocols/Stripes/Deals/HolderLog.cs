@@ -39,16 +39,16 @@ sealed class HolderLog
         Damage,
         ScrubPosition,
 
-        // Written only for a deal on a chain, which needs level 4.
+        // Written only for a deal on a chain.
         Retention,
         Standing,
 
-        // Written only after a revocation or rotation, which need level 5.
+        // Written only after a revocation or rotation.
         Certificate,
         SealedKeys,
         Revoked,
 
-        // Written only for vouchers, which need a market at level 6.
+        // Written only for vouchers.
         Bill,
     }
 
@@ -82,7 +82,7 @@ sealed class HolderLog
 
     public DealBill? Bill { get; private set; }
 
-    /// <summary>It has a file of its own, because earlier programs reject a log with other kinds of records.</summary>
+    /// <summary>It has a file of its own.</summary>
     public DealState State
     {
         get => _state;
@@ -98,7 +98,7 @@ sealed class HolderLog
     public IReadOnlyCollection<Bytes32> Dropped => _dropped;
 
     /// <summary>Records that all drops were carried out, so that an old copy of the log cannot repeat them. The record
-    /// is an empty list of damage, which earlier programs ignore.</summary>
+    /// is an empty list of damage.</summary>
     public void SettleDrops()
     {
         if (_dropped.Count > 0)

@@ -80,8 +80,7 @@ abstract record WorkRequest(Bytes32 Ticket) : HolderRequest
         }
     }
 
-    /// <summary>Stops a task and forgets its ticket. Answer: <see cref="WorkStatus"/>. Version 0.5.0 answers that it is
-    /// malformed.</summary>
+    /// <summary>Stops a task and forgets its ticket. Answer: <see cref="WorkStatus"/>.</summary>
     internal sealed record Cancel(Bytes32 Ticket) : WorkRequest(Ticket)
     {
         protected override void Write(CanonicalWriter writer)

@@ -20,7 +20,7 @@ sealed record AccountAtoms(ShardPlacement Placement, IReadOnlyList<AtomMap> Shar
     public static bool IsBookkeeping(AtomHistory atom)
         => atom.Content?.TypeIri is Vocabulary.Stripe or Vocabulary.Pin or WriteIntent.Type or CardAtoms.Type
             or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType or Vocabulary.Amendment
-            or Vocabulary.Voucher
+            or UploadAtoms.ImportType or Vocabulary.Voucher
             or AuditAnchor.Type;
 
     /// <summary>The File that an atom is, or is a part of.</summary>

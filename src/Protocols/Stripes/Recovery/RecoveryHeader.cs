@@ -14,7 +14,8 @@ sealed record RecoveryHeader
 
     public required RecoveryPointView Point { get; init; }
 
-    /// <summary>The writer's genesis, with the current level and number of shards.</summary>
+    /// <summary>The writer's genesis, with the current number of shards and the level of its formats, at which a
+    /// restored chain begins.</summary>
     public required string GenesisJson { get; init; }
 
     public required uint Epoch { get; init; }
@@ -73,7 +74,7 @@ sealed record RecoveryHeader
     };
 
     /// <summary>The same recovery point for these holders. If they differ, its time is one tick later, which ranks it
-    /// higher in a format that every release can read.</summary>
+    /// higher without a further field.</summary>
     public RecoveryHeader For(IReadOnlyList<HolderRecord> holders) => Names(holders) ? this
         : this with { Holders = holders, Point = Point with { Time = Point.Time + TimeSpan.FromTicks(1) } };
 

@@ -56,7 +56,7 @@ sealed class RecoverySegment
     /// <summary>The bucket and key of each object version that was left out.</summary>
     public List<string> Omitted { get; private init; } = [];
 
-    /// <summary>The digests of the items in earlier segments that no longer count. Needs chain level 6.</summary>
+    /// <summary>The digests of the items in earlier segments that no longer count.</summary>
     public List<UInt128> Removed { get; private init; } = [];
 
     public static RecoverySegment Read(ref CanonicalReader reader) => new()

@@ -55,7 +55,7 @@ sealed class StorageOperator
         Ledger.Watch();
         _cluster.Spawn(() => ExclusivelyAsync("the setup", async () =>
         {
-            if (_scenario.Level < (Market is null ? ChainLevel.Stripes : ChainLevel.Market))
+            if (_scenario.Level < ChainLevel.Stripes)
             {
                 await _cluster.SleepAsync(4 + _random.Below(8));
                 await _upgrade.UpgradeAsync();

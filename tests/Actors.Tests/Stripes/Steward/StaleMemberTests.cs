@@ -19,20 +19,19 @@ public sealed class StaleMemberTests
     FenceCause? Cause => _world.Front.Catalog.Fence?.Cause;
 
     [Theory]
-    [InlineData(ChainLevel.Safety, ChainLevel.Safety, true)]
-    [InlineData(ChainLevel.Market, ChainLevel.Safety, true)]
-    [InlineData(ChainLevel.Market, ChainLevel.Market, false)]
-    public void Old_data_drops_neither_newer_pieces_nor_those_that_it_has_deleted(int first, int now, bool isFenced)
+    [InlineData(ChainLevel.Safety)]
+    [InlineData(ChainLevel.Market)]
+    public void Old_data_drops_neither_newer_pieces_nor_those_that_it_has_deleted(int first)
     {
-        _world.Level = (first, now);
+        _world.Level = (first, ChainLevel.Floor);
         Start();
         var listed = RestoreBackup();
         var status = Restart();
         Assert.Equal(listed, Listed);
         Assert.Contains("`quil account restore`", Assert.Single(status.Problems), StringComparison.Ordinal);
-        Assert.All(_world.Shards.Members, member => Assert.Equal(isFenced, member.Catalog.Fence is not null));
+        Assert.All(_world.Shards.Members, member => Assert.NotNull(member.Catalog.Fence));
         Prune();
-        Assert.Equal(isFenced ? listed : [], Listed);
+        Assert.Equal(listed, Listed);
     }
 
     [Fact]

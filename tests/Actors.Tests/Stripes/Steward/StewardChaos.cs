@@ -29,7 +29,7 @@ sealed class StewardChaos
             DeleteAfter = TimeSpan.FromSeconds(10),
         };
         if (seed % 4 == 0)
-            _world.Level = (ChainLevel.Market, ChainLevel.Market);
+            _world.Level = (ChainLevel.Market, ChainLevel.Floor);
         _world.AddHolders(7);
         _world.Write(StorageAtoms.SetCode(Loop.Pick(Codes)));
         _stewards = [_world.StartSteward(0), _world.StartSteward(1)];

@@ -121,7 +121,7 @@ sealed class StewardWorld
     {
         var deal = holder.Core.Log.Deal;
         var intent = AmendmentIntent.Next(holder.Record.Key, RandomId(), [], deal, new PieceChanges(added, dropped));
-        foreach (var member in Level.Now >= ChainLevel.Safety ? Shards.Members : [])
+        foreach (var member in Shards.Members)
             Shards.Append(member, StorageAtoms.SetIntent(intent));
         return DirectClient().AmendAsync(holder.Record, deal, added, dropped);
     }
