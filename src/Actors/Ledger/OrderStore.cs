@@ -28,8 +28,7 @@ sealed class OrderStore(IJournal journal, string id, Func<int> level, Func<Insta
 {
     public const string Own = "wallet", OnMarket = "wallet/market";
 
-    readonly NewestEvent<OrderBook> _event = new(journal, id, Codec)
-    { ManifestOf = static book => book.IsExtended ? Codec.Manifest : FirstCodec.Manifest };
+    readonly NewestEvent<OrderBook> _event = new(journal, id, Codec);
     readonly Lock _gate = new();
     Task _previous = Task.CompletedTask;
 
@@ -63,7 +62,6 @@ sealed class OrderStore(IJournal journal, string id, Func<int> level, Func<Insta
     async Task<StoredBook> ChangeAsync(Action<OrderBook> change)
     {
         var book = Book!.Copy();
-        book.IsExtended |= level() >= ChainLevel.Integrity;
         book.HasCoinIds |= level() >= ChainLevel.Defaults;
         var before = Canonical.ToArray(book);
         change(book);

@@ -163,7 +163,6 @@ sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
         var (book, fault) = await _store.UpdateAsync(one =>
         {
             one.Bind(_filter, _owner);
-            one.IsExtended |= view.Funds.CanPay;
             signed = one.Advance(view, Sign, now);
         });
         if (book is null)

@@ -103,15 +103,14 @@ sealed class MarketClient(
             if (!first.IsOk)
                 return first.Failure;
             var (all, root) = (first.Value.ToStatement(address), first.Value.Balance.LedgerRoot);
-            if (all is { IsPartial: true, Level: > 0 } && _pages is var (known, listed)
-                && (known, listed.Escrow.Owner) == (root, address))
+            if (all.IsPartial && _pages is var (known, listed) && (known, listed.Escrow.Owner) == (root, address))
                 return all with { Coins = listed.Coins, IsPartial = listed.IsPartial };
             var isSame = true;
-            for (var pages = 1; isSame && all is { IsPartial: true, Level: > 0 } && pages < CoinStatement.PagesMax;)
+            for (var pages = 1; isSame && all.IsPartial && pages < CoinStatement.PagesMax;)
             {
                 var query = new CoinQuery([]) { After = (all.Coins[^1].Amount, all.Coins[^1].Id) };
                 var answer = (await QueryAsync(MarketQuery.OfCoins(address, query), PageTimeout)).Value;
-                if (isSame = answer?.Coins is not null && answer.Balance.LedgerRoot == root)
+                if (isSame = answer?.Balance.LedgerRoot == root)
                 {
                     var page = answer!.ToStatement(address);
                     all = all with { Coins = [.. all.Coins, .. page.Coins], IsPartial = page.IsPartial };
@@ -274,12 +273,6 @@ sealed class MarketClient(
         var response = await link(node, MarketWire.Encode(query), timeout);
         if (query.Validators is null && response.Value is [(byte)MarketReply.Opened, ..])
             return await AskAsync(node, query.WithSeats(), timeout, floor);
-        if (query.Coins is not null && response.Value is [(byte)MarketReply.Refused, ..])
-        {
-            // The node is of version 0.6.0 or older, and the next one may be newer.
-            Interlocked.Increment(ref _reader);
-            return await AskAsync(node, query with { Coins = null }, timeout, floor);
-        }
         var decoded = query.Coins is null ? Decode<MarketAnswer>(response) : Unwrap(Decode<CoinReply>(response));
         if (decoded.Value is not { } answer)
             return decoded;

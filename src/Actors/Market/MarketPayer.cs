@@ -59,16 +59,15 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
 
     /// <returns>The order after its first round. After a failure, nothing is stored or sent.</returns>
     public Task<MarketResult<TrackedOrder>> PlaceAsync(MarketWallet wallet, OrderGoal goal)
-        => PlaceAsync(wallet, (_, _) => goal);
+        => PlaceAsync(wallet, _ => goal);
 
-    /// <param name="choose">Gets the statement, and the money that no request has reserved.</param>
     public async Task<MarketResult<TrackedOrder>> PlaceAsync(
-        MarketWallet wallet, Func<CoinStatement, Funds, MarketResult<OrderGoal>> choose)
+        MarketWallet wallet, Func<CoinStatement, MarketResult<OrderGoal>> choose)
     {
         (long Id, string? Refusal) placed = default;
-        var state = await RoundAsync(wallet, (book, coins, free) =>
+        var state = await RoundAsync(wallet, (book, coins) =>
         {
-            var goal = book.WhyFull is { } full ? full : choose(coins, free);
+            var goal = book.WhyFull is { } full ? full : choose(coins);
             placed = goal.IsOk ? (book.Add(goal.Value, now()).Id, null) : (0, goal.Failure);
             lock (_gate)
             {
@@ -82,7 +81,7 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
     /// <summary>One round. A failure says nothing about the orders.</summary>
     public Task<MarketResult<WalletState>> AdvanceAsync(MarketWallet wallet) => RoundAsync(wallet, null);
 
-    async Task<MarketResult<WalletState>> RoundAsync(MarketWallet wallet, Action<OrderBook, CoinStatement, Funds>? add)
+    async Task<MarketResult<WalletState>> RoundAsync(MarketWallet wallet, Action<OrderBook, CoinStatement>? add)
     {
         var stored = await UpdateAsync(Attend);
         if (!stored.IsOk)
@@ -105,7 +104,7 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
             if (isCurrent)
                 book.Mark = book.Mark.After(coins.Head.Frame, coins.Pulse, genesis.Profile.OrderDelayPulses);
             var view = coins.ToView(wallet.FundsOf(coins), book.Mark, traced) with { Origins = origins };
-            add?.Invoke(book, coins, book.FreeIn(view.Funds));
+            add?.Invoke(book, coins);
             Attend(book);
             if (isCurrent)
                 book.Advance(view, one => wallet.Sign(one with { PublicKey = wallet.Key }, coins.Escrow), now());
@@ -126,21 +125,11 @@ sealed class MarketPayer(IOrderStore store, Func<Instant> now)
         }
     }
 
-    static async Task<MarketResult<CoinStatement>> StatementAsync(MarketWallet wallet, IReadOnlyList<OrderStep> steps)
+    static Task<MarketResult<CoinStatement>> StatementAsync(MarketWallet wallet, IReadOnlyList<OrderStep> steps)
     {
         var share = Math.Max(2, CoinQuery.IdsMax / Math.Max(1, steps.Count));
-        var read = await wallet.Client.CoinsAsync(wallet.Address,
+        return wallet.Client.CoinsAsync(wallet.Address,
             [.. steps.SelectMany(step => step.Witnesses(wallet.Address).Take(share)).Take(CoinQuery.IdsMax)]);
-        if (read.Value is not { Level: 0 } coins)
-            return read;
-        // An older node looks up no ids, but it lists the largest coins of a payee.
-        foreach (var payee in steps.SelectMany(static step => step.Effect.Outputs).Select(static coin => coin.Owner)
-            .Distinct().Where(owner => owner != wallet.Address))
-        {
-            if ((await wallet.Client.CoinsAsync(payee)).Value is { } paid && paid.Head.Frame == coins.Head.Frame)
-                coins = coins with { Found = [.. coins.Found, .. paid.Coins] };
-        }
-        return coins;
     }
 
     /// <summary>Asks what became of the steps that have lost an input, but show no output.</summary>

@@ -10,9 +10,6 @@ sealed class NewestEvent<T>(IJournal journal, string id, CanonicalCodec<T> codec
 {
     byte[] _stored = [];
 
-    /// <summary>For a state that is still written in an older format below some level.</summary>
-    public Func<T, string> ManifestOf { get; init; } = _ => codec.Manifest;
-
     /// <returns>Null when the stored event is damaged.</returns>
     public async Task<T?> LoadAsync(T initial)
     {
@@ -31,7 +28,7 @@ sealed class NewestEvent<T>(IJournal journal, string id, CanonicalCodec<T> codec
         try
         {
             var last = await journal.Highest(id);
-            var row = new JournalRow(last + 1, now.Ticks, bytes, codec.Identifier, ManifestOf(state), id);
+            var row = new JournalRow(last + 1, now.Ticks, bytes, codec.Identifier, codec.Manifest, id);
             var result = (await journal.Write([new StoredWrite(id, [row], null, 0)]))[0];
             if (result.Outcome != WriteOutcome.Stored)
                 return result.Error ?? $"{result.Outcome}";

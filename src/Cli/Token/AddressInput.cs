@@ -1,11 +1,10 @@
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Token;
 
-/// <summary>Reads an address from the command line, and refuses one of another chain. A node gets it in hex, which
-/// every version reads.</summary>
+/// <summary>Reads an address from the command line, and refuses one of another chain. A node gets it in hex.
+/// </summary>
 static class AddressInput
 {
     public static Bytes32 Parse(string text, ChainId chain) => CoinAddress.ChainFault(text, chain) is { } fault
@@ -22,9 +21,7 @@ static class AddressInput
         if (CoinAddress.ChainOf(text) is null)
             return Parse(text);
         var own = await admin.CallAsync(MarketRoutes.GetBalance, cancel);
-        // Only its file tells the market of a node up to 0.6.0.
-        return Parse(text, CoinAddress.ChainOf(own.ShownAddress)
-            ?? MarketFile.Parse((await admin.CallAsync(MarketRoutes.GetFile, cancel)).Text).Genesis.Chain);
+        return Parse(text, CoinAddress.ChainOf(own.ShownAddress) ?? default);
     }
 
     static Bytes32 Parse(string text) => CoinAddress.TryParse(text, out var address, out var fault) ? address

@@ -47,8 +47,7 @@ sealed class TokenVerbs(
         var owner = await OwnerAsync(address);
         if (isOnMarket)
         {
-            var money = await CallAsync(MarketRoutes.GetBalance.With(TokenRoutes.Address, owner?.ToString()));
-            Print(owner is null || money.Address == owner ? money : throw Outdated());
+            Print(await CallAsync(MarketRoutes.GetBalance.With(TokenRoutes.Address, owner?.ToString())));
             return;
         }
         var view = await CallAsync(TokenRoutes.GetBalance.With(TokenRoutes.Address, owner?.ToString()));
@@ -122,10 +121,6 @@ sealed class TokenVerbs(
         try
         {
             return await admin.CallAsync(route, request, cancel);
-        }
-        catch (CliException e) when (isOnMarket && e.ExitCode == ExitCode.NotFound)
-        {
-            throw Outdated();
         }
         catch (CliException e) when (e.ExitCode == ExitCode.Timeout)
         {
@@ -205,15 +200,14 @@ sealed class TokenVerbs(
             $"see `quil token orders{Where}` and `quil token balance{Where}`");
     }
 
-    /// <summary>Without a quote the order is still placed: the node may be older, or coins may be on their way.
-    /// </summary>
+    /// <summary>Without a quote the order is still placed: coins may be on their way.</summary>
     async Task<QuoteView?> TryQuoteAsync(UInt128? units)
     {
         try
         {
             return await admin.CallAsync(QuoteRoute(units), cancel);
         }
-        catch (CliException e) when (e.ExitCode is ExitCode.NotFound or ExitCode.Conflict && units is not null)
+        catch (CliException e) when (e.ExitCode == ExitCode.Conflict && units is not null)
         {
             return null;
         }
@@ -259,17 +253,7 @@ sealed class TokenVerbs(
 
     async Task<Bytes32?> OwnerAsync(string? text) => string.IsNullOrEmpty(text) ? null : await PayeeAsync(text);
 
-    async Task<T> CallAsync<T>(AdminRoute<T> route)
-    {
-        try
-        {
-            return await admin.CallAsync(route, cancel);
-        }
-        catch (CliException e) when (isOnMarket && e.ExitCode == ExitCode.NotFound)
-        {
-            throw Outdated();
-        }
-    }
+    Task<T> CallAsync<T>(AdminRoute<T> route) => admin.CallAsync(route, cancel);
 
     void Print(OrderView order)
     {
@@ -286,10 +270,6 @@ sealed class TokenVerbs(
         ("to claim", Units.Quil(view.ClaimableUnits)),
         ("bond", Units.Quil(view.BondUnits)),
         ("frame", $"{view.Frame} of the market, final"));
-
-    static CliException Outdated() => new(ExitCode.NotFound, "NotFound",
-        "the node is of version 0.6.0 or older, which keeps no orders on a market and cannot prove a payment there",
-        "upgrade the node, or use the program of its version");
 
     static string FeeOf(QuoteView quote) => quote.FeeUnits == 0 ? "none" : Units.Quil(quote.FeeUnits);
 

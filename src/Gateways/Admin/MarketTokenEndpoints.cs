@@ -1,11 +1,9 @@
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -27,10 +25,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
         MarketRoutes.GetOrder.Handle(OrderAsync),
         MarketRoutes.GetHistory.Handle(_ => HistoryAsync()),
         MarketRoutes.GetQuote.Handle(QuoteAsync),
-        MarketRoutes.Pay.Handle(async http => ViewOf(await PlaceAsync(await GoalAsync(http, MarketRoutes.Pay)))),
+        MarketRoutes.Pay.Handle(async http => ViewOf(await PlaceAsync(await GoalAsync(http)))),
         MarketRoutes.Withdraw.Handle(async _ => ViewOf(await PlaceAsync(OrderGoal.Claim))),
-        MarketRoutes.Claim.Handle(_ => StepAsync(static funds => funds.Claim(), "there is nothing to claim")),
-        MarketRoutes.Transfer.Handle(TransferAsync),
     ];
 
     MarketPayer Payer => payer() ?? throw AdminException.NotFound("this node keeps no orders on a market");
@@ -68,54 +64,16 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
         return PaymentViews.Quote(Require(await Payer.ReadAsync()), wallet.FundsOf(coins), goal);
     }
 
-    async Task<OrderGoal> GoalAsync<T>(HttpContext http, AdminRoute<TransferRequest, T> route)
+    async Task<OrderGoal> GoalAsync(HttpContext http)
     {
         var client = (await find()).Client;
-        var goal = PaymentViews.GoalOf(await route.ReadAsync(http, client.Genesis.Chain));
+        var goal = PaymentViews.GoalOf(await MarketRoutes.Pay.ReadAsync(http, client.Genesis.Chain));
         return PaymentViews.Checked(goal, Require(await client.PayeeAsync(goal.To)), client.Genesis.Chain);
     }
 
-    async Task<TrackedOrder> PlaceAsync(OrderGoal goal) => Accepted(await Payer.PlaceAsync(await find(), goal));
-
-    async Task<MarketStepView> TransferAsync(HttpContext http)
-    {
-        var goal = await GoalAsync(http, MarketRoutes.Transfer);
-        if (goal.Kind != GoalKind.Pay)
-            throw AdminException.BadRequest($"only {MarketRoutes.Pay.Path} takes 'all'");
-        return await StepAsync(funds => (funds with { CanPay = false }).Next(goal.To, goal.Units),
-            "the coins that no order is spending and the claimable part of the escrow do not cover the amount and "
-                + "its fees");
-    }
-
-    /// <summary>A step is an order too, so that it reserves its coins.</summary>
-    async Task<MarketStepView> StepAsync(Func<Funds, PricedRequest?> plan, string shortage)
-    {
-        var wallet = await find();
-        (CoinStatement? Coins, PricedRequest? Step) seen = default;
-        var placed = await Payer.PlaceAsync(wallet, (coins, free) =>
-        {
-            seen = (coins, plan(free));
-            return seen.Step is { } step ? OrderGoal.Submit(step) : shortage;
-        });
-        if (seen is (not null, null))
-            throw new AdminException(409, AdminErrors.Conflict, shortage, Kept);
-        var order = Accepted(placed);
-        var (kind, coin) = Describe(seen.Step!.Body);
-        return new MarketStepView(
-            kind, coin, seen.Coins!.Head.Frame + MarketHead.RequestFrames, ViewOf(seen.Coins, wallet), order.Id);
-    }
-
-    static TrackedOrder Accepted(MarketResult<TrackedOrder> placed)
-        => Require(placed) is var order && order.Status == OrderStatus.Failed
+    async Task<TrackedOrder> PlaceAsync(OrderGoal goal)
+        => Require(await Payer.PlaceAsync(await find(), goal)) is var order && order.Status == OrderStatus.Failed
             ? throw new AdminException(409, AdminErrors.Conflict, order.Reason, Kept) : order;
-
-    static (string Kind, Bytes32? Coin) Describe(IRequestBody body) => body switch
-    {
-        Transfer transfer => ("transfer", transfer.Coin),
-        Split split => ("split", split.Coin),
-        Merge merge => ("merge", merge.Coins[0]),
-        _ => ("withdrawal", null),
-    };
 
     async Task<(MarketWallet Wallet, CoinStatement Coins)> ReadAsync(HttpContext http)
     {

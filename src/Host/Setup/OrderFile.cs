@@ -22,9 +22,8 @@ sealed class OrderFile(string path) : IOrderStore
         try
         {
             await using var locked = await LockAsync();
-            var book = new OrderBook { IsExtended = true };
-            var before = File.Exists(path) ? await File.ReadAllBytesAsync(path) : Encode(book);
-            if ((book = Decode(before)) is null)
+            var before = File.Exists(path) ? await File.ReadAllBytesAsync(path) : Encode(new());
+            if (Decode(before) is not { } book)
             {
                 return new(null, $"{path} is damaged, or was written by a newer version; it holds no money, only "
                     + "orders and the history, so move it away, and check with the payees of unfinished payments");

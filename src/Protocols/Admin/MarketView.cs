@@ -104,24 +104,15 @@ sealed record MarketBalanceView(
     internal string ShownAddress => ChainAddress ?? Ledger.CoinAddress.Format(Address);
 }
 
-/// <summary>A submitted step of a payment. Only its order tells whether it took effect, since another request may spend
-/// its coin.</summary>
-/// <param name="Kind">One of: withdrawal, merge, split, transfer.</param>
-/// <param name="Coin">A coin that it spends; null for a withdrawal.</param>
-/// <param name="Expires">The last frame that can include it.</param>
-/// <param name="Before">The balance from which it was planned.</param>
-/// <param name="Order">Its id for <c>GET /api/v1/market/token/orders/{id}</c>.</param>
-sealed record MarketStepView(string Kind, Bytes32? Coin, ulong Expires, MarketBalanceView Before, long Order);
-
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     Converters = [typeof(HexConverter), typeof(UnitsConverter)])]
 [JsonSerializable(typeof(MarketView))]
+[JsonSerializable(typeof(MarketBalanceView))]
 [JsonSerializable(typeof(SeatsView))]
 [JsonSerializable(typeof(SigningKeyView))]
 [JsonSerializable(typeof(SeatRecoveryRequest))]
 [JsonSerializable(typeof(OpenConsensusRequest))]
 [JsonSerializable(typeof(OpenMarketRequest))]
 [JsonSerializable(typeof(MarketFileView))]
-[JsonSerializable(typeof(MarketStepView))]
 sealed partial class MarketJson : JsonSerializerContext;

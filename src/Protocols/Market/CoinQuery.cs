@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Market;
 
 /// <summary>Extends a <see cref="MarketQuery"/> with a page of its owner's coins, which go by falling amount and then
-/// by id, and with coins of any owner. Nodes up to version 0.6.0 refuse it.</summary>
+/// by id, and with coins of any owner.</summary>
 /// <param name="Ids">The coins to look up.</param>
 sealed record CoinQuery(IReadOnlyList<Bytes32> Ids)
 {

@@ -15,7 +15,7 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
     /// <summary>There may be further, smaller coins.</summary>
     public bool IsPartial { get; init; }
 
-    /// <summary>Zero if the node is of version 0.6.0 or older.</summary>
+    /// <summary>The final frame's.</summary>
     public int Level { get; init; }
 
     /// <summary>The pulse that the frame names.</summary>
@@ -28,8 +28,7 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
 
     public bool IsSeen => Coins.Count > 0 || Escrow.Funded > 0 || Escrow.HasOwnerSigned();
 
-    public string? Warning => !IsPartial ? null : $"only the {Coins.Count} largest coins are counted"
-        + (Level == 0 ? ", because the market's node is of version 0.6.0 or older" : "");
+    public string? Warning => IsPartial ? $"only the {Coins.Count} largest coins are counted" : null;
 
     /// <summary>A light client does not know the size of the world state, so it pays the fees of the smallest, which
     /// are the highest.</summary>

@@ -37,7 +37,7 @@ sealed record MarketAnswer(
 
     public IReadOnlyList<ProvedRange<Validator>> Validators { get; init; } = [];
 
-    /// <summary>Set if the query had a <see cref="CoinQuery"/>, and the node knows those.</summary>
+    /// <summary>Set if the query had a <see cref="CoinQuery"/>.</summary>
     public CoinProofs? Coins { get; init; }
 
     /// <summary>Null until consensus is open.</summary>
@@ -64,16 +64,16 @@ sealed record MarketAnswer(
         Validator = Validators.SelectMany(static range => range.Records).FirstOrDefault(one => one.Owner == owner),
     };
 
-    /// <summary>For the first page of an owner's coins.</summary>
+    /// <summary>For the answer to a <see cref="CoinQuery"/>.</summary>
     public CoinStatement ToStatement(Bytes32 owner)
     {
         var position = ToPosition(owner);
         return new(position.Head, position.Escrow, position.Coins)
         {
-            IsPartial = position.Coins.Count >= (Coins is null ? MarketQuery.CoinsMax : CoinQuery.PageCoins),
-            Level = Coins?.Level ?? 0,
+            IsPartial = position.Coins.Count >= CoinQuery.PageCoins,
+            Level = Coins!.Level,
             Pulse = Balance.Header.MasterNumber,
-            Found = [.. (Coins?.Found ?? []).Select(static proved => proved.Coin)],
+            Found = [.. Coins.Found.Select(static proved => proved.Coin)],
         };
     }
 

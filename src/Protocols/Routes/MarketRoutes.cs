@@ -64,12 +64,4 @@ static class MarketRoutes
     public static readonly AdminRoute<OrderView> Withdraw = new(
         "POST market/token/withdraw", "Place an order that withdraws the claimable escrow balance", AdminJson.Default)
     { Commands = "quil token claim" };
-
-    public static readonly AdminRoute<MarketStepView> Claim = new(
-        "POST market/token/claim", "Withdraw the claimable escrow balance", MarketJson.Default)
-    { Commands = "quil token claim" };
-
-    public static readonly AdminRoute<TransferRequest, MarketStepView> Transfer = new(
-        "POST market/token/transfer", "Submit the next step of a payment", AdminJson.Default, MarketJson.Default)
-    { Commands = "quil token transfer", RequiredFields = ["to", "units"], RequestBytesMax = 1 << 10 };
 }

@@ -96,7 +96,7 @@ public sealed class GoldenBinaryTests
 
     static OrderBook SampleOrders()
     {
-        var (book, owner) = (new OrderBook { IsExtended = true, HasCoinIds = true }, Hashes.Sha256([4]));
+        var (book, owner) = (new OrderBook { HasCoinIds = true }, Hashes.Sha256([4]));
         book.Mark = new(1, 2, 3);
         book.Bind(Hashes.Sha256([5]), owner);
         book.Add(OrderGoal.Pay(Hashes.Sha256([6]), 7), new(8)).SignBy = new(9);
@@ -114,6 +114,9 @@ public sealed class GoldenBinaryTests
         foreach (var sample in samples)
         {
             var read = format.Read(Convert.FromBase64String($"{sample["bytes"]}"));
+            // This property told an order book's format, and was no part of its bytes.
+            if (read is OrderBook)
+                sample["value"]!.AsObject().Remove("IsExtended");
             JsonAssert.Contains(sample["value"], FieldValues.Of(read), samples.Key);
             if (format.Write(read) is not { } written)
                 continue;

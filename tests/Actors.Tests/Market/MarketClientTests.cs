@@ -108,10 +108,9 @@ public sealed class MarketClientTests : IDisposable
     }
 
     [Theory]
-    [InlineData(2_001, false, 2_001)]
-    [InlineData(15, true, 15)]
-    [InlineData(20, true, 16)]
-    public void Coins_come_in_pages_and_the_list_of_an_older_node_says_that_it_is_cut(int count, bool isOld, int listed)
+    [InlineData(2_001)]
+    [InlineData(20)]
+    public void Coins_come_in_pages(int count)
     {
         Assert.True(Read(Client(Honest)).IsOk);
         Assert.True(Canonical.TryRead<MarketAnswer>(_last.AsSpan(1), out var real));
@@ -121,15 +120,13 @@ public sealed class MarketClientTests : IDisposable
             CoinRules.None.WithAll(coins, static coin => coin.Id));
         var final = new FinalMarket(
             real.Balance.Certificate, real.Balance.Header with { StateRoot = state.StateRoot }, state, VoterTrail.None);
-        _script = call => isOld && call[0] == (byte)MarketCall.Coins
-            ? MarketWire.Encode(MarketReply.Refused, "the request is malformed, or not for visitors")
-            : final.Respond((MarketQuery)MarketWire.ReadCall(call)!);
+        _script = call => final.Respond((MarketQuery)MarketWire.ReadCall(call)!);
         var client = Client(MarketChecker.Trusting(SignatureScheme.Ed25519), [Scripted]);
 
         var statement = Node.Wait(() => client.CoinsAsync(owner)).Value!;
 
-        Assert.Equal((listed, listed), (statement.Coins.Count, statement.Coins.Distinct().Count()));
-        Assert.Equal(listed < count, statement.Warning is not null);
+        Assert.Equal((count, count), (statement.Coins.Count, statement.Coins.Distinct().Count()));
+        Assert.Null(statement.Warning);
     }
 
     MarketResult<MarketPosition> Read(MarketClient client) => Node.Wait(() => client.AccountAsync(Bytes32.Zero));

@@ -6,6 +6,9 @@ namespace QuilActors.Cli.Tests.Reference;
 /// <summary>A client that follows the openapi.json of the last release sends all that today's requires.</summary>
 public sealed class ReleasedOpenApiTests
 {
+    /// <summary>The operations whose removal the changelog names.</summary>
+    static readonly string[] Removed = ["post /api/v1/market/token/transfer", "post /api/v1/market/token/claim"];
+
     [Fact]
     public void No_request_requires_more_than_in_the_last_release()
     {
@@ -15,7 +18,7 @@ public sealed class ReleasedOpenApiTests
         var current = RequirementsOf(JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!);
 
         Assert.Contains("token", released["post /api/v1/session application/json"]);
-        Assert.All(released, place =>
+        Assert.All(released.Where(place => !Removed.Any(place.Key.StartsWith)), place =>
         {
             Assert.True(current.TryGetValue(place.Key, out var required), $"{place.Key} is gone");
             Assert.Empty(required.Except(place.Value));

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
@@ -14,22 +15,21 @@ public sealed class OrderBookTests
     static readonly Coin[] Coins = CoinsOf(5, 10, 10, 40, 40);
     static readonly Instant Now = Instant.FromUnixMilliseconds(1);
 
-    OrderBook _book = new() { IsExtended = true };
+    OrderBook _book = new();
 
     /// <summary>Any request that was ever signed may be included on any branch until it expires. Some restarts read an
     /// earlier copy of the book.</summary>
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public void No_branch_pays_an_order_twice_and_ended_orders_are_reported_truly(bool canPay, bool isExtended)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void No_branch_pays_an_order_twice_and_ended_orders_are_reported_truly(bool canPay)
     {
         var reverts = 0;
         for (var seed = 0; seed < 100; seed++)
         {
             var (random, signed, copies) = (new Random(seed), new List<Request>(), new List<byte[]>());
             UInt128[] amounts = [10, 3, 47, 11];
-            _book = new() { IsExtended = isExtended };
+            _book = new();
             List<Tip> tips = [Tip.First(Coins)];
             var (head, final) = (tips[0], tips[0]);
             for (var step = 0; step < 140; step++)
@@ -53,7 +53,7 @@ public sealed class OrderBookTests
             }
             Assert.Empty(_book.Open);
             reverts += _book.Orders.Sum(order => order.Reverts);
-            foreach (var order in _book.Orders.Where(_ => seed % 4 > (isExtended ? 0 : 1)))
+            foreach (var order in _book.Orders.Where(_ => seed % 4 > 0))
             {
                 var isPaid = head.CoinsOf(Payee).Any(coin => coin.Amount == amounts[order.Id - 1]);
                 Assert.Equal(isPaid ? OrderStatus.Final : OrderStatus.Failed, order.Status);
@@ -118,15 +118,8 @@ public sealed class OrderBookTests
     [InlineData(false, "Unknown")]
     public void In_the_first_format_a_reverted_payment_is_reported_once_that_is_final(bool hasCoin, string status)
     {
-        _book = new();
-        _book.Add(OrderGoal.Pay(Payee, 5), Now);
-        var hash = Advance(View(0, 0))[0].RequestHash();
-        var applied = new Dictionary<Bytes32, Outcome> { [hash] = new(1, new(5, default), "", true) };
-        Advance(View(5, 0) with { Outcomes = applied });
-        var stored = Canonical.ToArray(_book);
-        Restart(stored);
-        Assert.Equal([0, 0, 0, 1], stored[..4]);
-        Assert.Equal(stored, Canonical.ToArray(_book));
+        Restart(Fields.Join(WriteIncludedTransfer));
+        Restart(Canonical.ToArray(_book));
         Assert.Empty(Advance(View(100, 0)));
         Assert.Single(_book.Waiting);
         Assert.Empty(Advance(View(120, 100) with { Funds = new(Owner, hasCoin ? Coins : Coins[1..]) }));
@@ -275,6 +268,30 @@ public sealed class OrderBookTests
 
         Assert.Equal(0UL, mark.After(900, 51, 2).ExecutedUpTo);
         Assert.Equal(100UL, mark.After(900, 51, 2).After(908, 52, 2).ExecutedUpTo);
+    }
+
+    /// <summary>A book of the first format with one order, whose transfer of the first coin frame 1 has included.
+    /// </summary>
+    static void WriteIncludedTransfer(CanonicalWriter writer)
+    {
+        writer.Count(1);
+        writer.I64(1);
+        writer.Text("transfer");
+        writer.U8((byte)OrderStatus.Included);
+        writer.Text("");
+        writer.U64(1);
+        writer.U128(0);
+        writer.Count(0);
+        Canonical.WriteHashes(writer, [Coins[0].Id]);
+        writer.Count(1);
+        writer.B32(Owner);
+        writer.U8((byte)RequestKind.Transfer);
+        writer.U64(0);
+        writer.U64(BranchView.ExpiryFrames);
+        writer.U128(0);
+        writer.Flag(true);
+        writer.Flag(true);
+        new Outcome(1, new(5, default), "", true).Write(writer);
     }
 
     static Coin[] CoinsOf(params int[] amounts)

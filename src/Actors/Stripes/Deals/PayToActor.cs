@@ -86,7 +86,7 @@ sealed class PayToActor : ReceiveActor, IWithTimers, IInspectable
         if ((payee.Failure ?? ObjectionTo(payee.Value!)) is { } objection)
             return Checked.Failed(objection);
         var isEmpty = false;
-        var placed = await _ports.Payer.PlaceAsync(wallet, (money, _) =>
+        var placed = await _ports.Payer.PlaceAsync(wallet, money =>
         {
             var units = PayToPlan.Amount(money.Units, money.Escrow, _profile);
             isEmpty = units == 0;

@@ -39,10 +39,6 @@ sealed class OrderBook : ICanonical<OrderBook>
 
     public History History { get; private set; } = new();
 
-    /// <summary>Whether it is written in the second format. The first, which version 0.6.0 reads, has neither goals nor
-    /// requests nor the history.</summary>
-    public bool IsExtended { get; set; }
-
     /// <summary>Whether it is written in the third format: the second, and then the coins of payments.</summary>
     public bool HasCoinIds { get; set; }
 
@@ -90,9 +86,6 @@ sealed class OrderBook : ICanonical<OrderBook>
             order.Record = OrderRecord.Recovered;
         _recoveredAt = 0;
     }
-
-    /// <summary>The money that no request has reserved.</summary>
-    public Funds FreeIn(Funds funds) => OrderPlanner.Free(funds, _steps);
 
     /// <summary>What a new payment would cost alone; null if the money is not enough. Open payments come first.
     /// </summary>
@@ -155,7 +148,6 @@ sealed class OrderBook : ICanonical<OrderBook>
         reader = ahead;
         var book = new OrderBook
         {
-            IsExtended = true,
             HasCoinIds = format == ThirdFormat,
             _filter = reader.B32(),
             _owner = reader.B32(),
@@ -176,29 +168,20 @@ sealed class OrderBook : ICanonical<OrderBook>
         return book;
     }
 
-    public void Write(CanonicalWriter writer)
-    {
-        if (!IsExtended)
-        {
-            writer.Count(_orders.Count);
-            foreach (var order in _orders)
-                order.WriteFirst(writer);
-            return;
-        }
-        WriteExtended(writer, HasCoinIds);
-    }
+    public void Write(CanonicalWriter writer) => Write(writer, HasCoinIds);
 
     /// <summary>A copy with everything, whichever format is stored.</summary>
     public OrderBook Copy()
     {
         var bytes = new ArrayBufferWriter<byte>();
-        WriteExtended(new CanonicalWriter(bytes), hasCoinIds: true);
+        Write(new CanonicalWriter(bytes), hasCoinIds: true);
         var isRead = Canonical.TryRead<OrderBook>(bytes.WrittenSpan, out var copy);
         Invariant.Require(isRead, "a book can be read as it was written");
-        (copy!.IsExtended, copy.HasCoinIds) = (IsExtended, HasCoinIds);
+        copy!.HasCoinIds = HasCoinIds;
         return copy;
     }
 
+    /// <summary>The first format has neither goals nor requests nor the history.</summary>
     static OrderBook ReadFirst(ref CanonicalReader reader)
     {
         var book = new OrderBook();
@@ -207,7 +190,7 @@ sealed class OrderBook : ICanonical<OrderBook>
         return book;
     }
 
-    void WriteExtended(CanonicalWriter writer, bool hasCoinIds)
+    void Write(CanonicalWriter writer, bool hasCoinIds)
     {
         writer.U32(hasCoinIds ? ThirdFormat : SecondFormat);
         writer.B32(_filter);

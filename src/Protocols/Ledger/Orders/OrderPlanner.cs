@@ -12,18 +12,16 @@ sealed class OrderPlanner(BranchView view, IReadOnlyList<OrderStep> steps)
     IEnumerable<OrderStep> InFlight => steps.Where(static step => step.IsInFlight);
 
     /// <summary>The money that no request has reserved.</summary>
-    public static Funds Free(Funds funds, IReadOnlyList<OrderStep> steps)
-        => funds.Without(steps.Where(static step => step.IsInFlight).SelectMany(static step => step.Effect.Inputs)) with
-        {
-            Claimable = steps.Any(static step => step is { IsInFlight: true, Kind: RequestKind.WithdrawEscrow })
-                ? 0 : funds.Claimable,
-        };
+    Funds Free => view.Funds.Without(InFlight.SelectMany(static step => step.Effect.Inputs)) with
+    {
+        Claimable = InFlight.Any(static step => step.Kind == RequestKind.WithdrawEscrow) ? 0 : view.Funds.Claimable,
+    };
 
     /// <summary>Plans for the first order. Without requests, it has failed or must wait.</summary>
     /// <returns>The orders that are dealt with, and their requests.</returns>
     public (IReadOnlyList<TrackedOrder> Orders, IReadOnlyList<PricedRequest> Requests) Plan(List<TrackedOrder> due)
     {
-        var (order, free) = (due[0], Free(view.Funds, steps));
+        var (order, free) = (due[0], Free);
         if (order.Goal!.Kind == GoalKind.Pay && free.CanPay && Combine(due, free) is ({ } orders, { } pay))
             return (orders, [pay]);
         if (order.Goal.Kind == GoalKind.PayAll)

@@ -74,7 +74,14 @@ sealed class OrderStep(Bytes32 hash, RequestKind kind, ulong since, ulong expire
 
     public void Write(CanonicalWriter writer)
     {
-        WriteFirst(writer);
+        writer.B32(hash);
+        writer.U8((byte)kind);
+        writer.U64(since);
+        writer.U64(expires);
+        writer.U128(Fee);
+        writer.Flag(isLast);
+        writer.Flag(Outcome is not null);
+        Outcome?.Write(writer);
         writer.Flag(Signed is not null);
         Signed?.Write(writer);
         Effect.Write(writer);
@@ -87,18 +94,6 @@ sealed class OrderStep(Bytes32 hash, RequestKind kind, ulong since, ulong expire
         {
             Outcome = reader.Flag() ? Outcome.Read(ref reader) : null,
         };
-
-    public void WriteFirst(CanonicalWriter writer)
-    {
-        writer.B32(hash);
-        writer.U8((byte)kind);
-        writer.U64(since);
-        writer.U64(expires);
-        writer.U128(Fee);
-        writer.Flag(isLast);
-        writer.Flag(Outcome is not null);
-        Outcome?.Write(writer);
-    }
 
     WithdrawEscrow? Withdrawal => kind == RequestKind.WithdrawEscrow ? Signed?.BodyAs<WithdrawEscrow>() : null;
 

@@ -211,7 +211,11 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
         writer.U8((byte)_retries);
         writer.U8((byte)_rounds);
         writer.Text(_refusal);
-        WriteProgress(writer);
+        writer.U8((byte)Status);
+        writer.Text(Reason);
+        writer.U64(Frame);
+        writer.U128(Burned);
+        writer.Count(Reverts);
         writer.Count(_steps.Count);
         foreach (var (step, sharers, index) in _steps)
         {
@@ -236,30 +240,9 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal)
         return order;
     }
 
-    public void WriteFirst(CanonicalWriter writer)
-    {
-        writer.I64(id);
-        writer.Text(description);
-        WriteProgress(writer);
-        Canonical.WriteHashes(
-            writer, _steps is [.., var last] ? [.. last.Step.Effect.Inputs.Select(static coin => coin.Id)] : []);
-        writer.Count(_steps.Count);
-        foreach (var one in _steps)
-            one.Step.WriteFirst(writer);
-    }
-
     void ReadProgress(ref CanonicalReader reader)
         => (Status, Reason, Frame, Burned, Reverts) = ((OrderStatus)reader.U8(), reader.Text(int.MaxValue),
             reader.U64(), reader.U128(), unchecked((int)reader.U32()));
-
-    void WriteProgress(CanonicalWriter writer)
-    {
-        writer.U8((byte)Status);
-        writer.Text(Reason);
-        writer.U64(Frame);
-        writer.U128(Burned);
-        writer.Count(Reverts);
-    }
 
     void EndWithoutGoal(IReadOnlyList<OrderStep> steps, BranchView view)
     {

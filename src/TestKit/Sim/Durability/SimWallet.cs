@@ -14,7 +14,7 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// any write or call to a node.</summary>
 sealed class SimWallet(Cluster cluster, HouseNetwork network, NodeIdentity key)
 {
-    byte[] _stored = Canonical.ToArray(new OrderBook { IsExtended = true });
+    byte[] _stored = Canonical.ToArray(new OrderBook());
 
     public NodeIdentity Key => key;
 

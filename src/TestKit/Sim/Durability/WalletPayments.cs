@@ -178,10 +178,8 @@ sealed class WalletPayments
             ? $"{from} has paid {units} units to {to}, but has reported no success, or has paid twice" : null;
     }
 
-    /// <summary>Two machines with one key cannot tell who spent a coin for which there was no change. Below level 8, a
-    /// member stores too little to go on after a restart.</summary>
-    bool MayBeUnknown(Report report) => report.From == _wallets[^1].Key.Address
-        || (_run.Scenario.Level < ChainLevel.Integrity && _wallets.All(wallet => wallet.Key.Address != report.From));
+    /// <summary>Two machines with one key cannot tell who spent a coin for which there was no change.</summary>
+    bool MayBeUnknown(Report report) => report.From == _wallets[^1].Key.Address;
 
     List<(Bytes32 From, Bytes32 To, UInt128 Units)> Made()
     {
