@@ -147,11 +147,13 @@ public sealed class DeployTokenFieldTests
     }
 
     [Fact]
-    public void A_token_still_raises_the_memory_of_an_app_from_an_earlier_release()
+    public void A_token_cannot_raise_the_memory_of_an_app_without_strict_isolation()
     {
         var (live, more) = (With(Process with { IsStrict = null }), Live.Limits with { MemoryBytes = 1 << 30 });
         var next = With(App with { MemoryBytes = 1 << 30 }) with { Limits = more };
-        Assert.Null(Record.Exception(() => DeployTokenRules.Check("shop", live, next)));
+        var refusal = Assert.Throws<Refusal>(() => DeployTokenRules.Check("shop", live, next));
+        Assert.Contains("limits.memory", refusal.Message);
+        Assert.Contains("mem_limit", refusal.Message);
     }
 
     static AppManifest With(AppProcess process) => Live with { Process = process };

@@ -44,7 +44,7 @@ static class DeployTokenRules
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
             (next.Process?.Volumes?.Any(path => !VolumeFolders.Covers(live.Process?.Volumes, path)) == true, "volume"),
             (VolumeRules.LimitOf(next) > VolumeRules.LimitOf(live), "limits.volume"),
-            (live.Process is { IsStrict: true } && next.Limits.MemoryBytes > live.Limits.MemoryBytes, "limits.memory"),
+            (live.Process is not null && next.Limits.MemoryBytes > live.Limits.MemoryBytes, "limits.memory"),
             ((next.Limits.DiskBytes ?? long.MaxValue) > live.Limits.DiskBytes, "limits.disk"),
             (next.Limits.HistoryBytes != live.Limits.HistoryBytes, "limits.history"),
             (next.Limits.VersionsBytes != live.Limits.VersionsBytes, "limits.versions"),
@@ -60,11 +60,8 @@ static class DeployTokenRules
                 from key in Loosened(had, service, live.Process!.IsStrict == true).Concat(Raised(had, service))
                 select $"services.{service.Name}.{key}");
 
-        // The tokens of 0.5.0 could raise these.
         IEnumerable<string> Raised(StackService had, StackService service)
         {
-            if (live.Process is not { IsStrict: true })
-                yield break;
             if ((service.MemoryBytes ?? next.Limits.MemoryBytes) > (had.MemoryBytes ?? live.Limits.MemoryBytes))
                 yield return "mem_limit";
             if ((service.Processors ?? double.MaxValue) > had.Processors)
