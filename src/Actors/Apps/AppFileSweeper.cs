@@ -51,7 +51,7 @@ sealed class AppFileSweeper : StepWorker
                 var batch = AppCalls.Read<DeletionBatch>(
                     await table(FileCleanup.BeginDeletion(marks.Cursor, page.Take(BatchMax))));
                 await files.DeleteAsync(batch, cancel);
-                AppCalls.Open(await table(FileCleanup.EndDeletion(batch.Id)));
+                (await table(FileCleanup.EndDeletion(batch.Id))).Open();
                 page.RemoveAll(file => batch.ETags.GetValueOrDefault(file.Key) == file.Value);
             }
         }

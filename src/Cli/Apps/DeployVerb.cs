@@ -117,7 +117,7 @@ static class DeployVerb
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, AskAsync, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
-            else if (!parsed.GetValue(local) && await PrefersMemberAsync(context, parsed, plan, compose, cancel))
+            else if (!parsed.GetValue(local) && PrefersMember(context, parsed, plan, compose))
                 await DeployRemotelyAsync();
             else
                 await DeployProcessAsync(context, parsed, plan, AskAsync, cancel);
@@ -160,9 +160,9 @@ static class DeployVerb
         {
             return await admin.CallAsync(AppProcessRoutes.GetChoices.With(AppRoutes.App, app), cancel);
         }
-        catch (CliException e) when (e.ExitCode == ExitCode.NotFound || e.Code == AdminErrors.Denied)
+        catch (CliException e) when (e.Code == AdminErrors.Denied)
         {
-            // A node of 0.5.0 lacks the route. A lack of rights is explained by the deploy itself.
+            // A lack of rights is explained by the deploy itself.
             return new();
         }
     }
@@ -174,22 +174,15 @@ static class DeployVerb
         return await StatedDeploy.ListVariablesAsync(admin, app, cancel);
     }
 
-    static async Task<bool> PrefersMemberAsync(
-        CliContext context, ParseResult parsed, DeployPlan plan, ComposeFlags compose, CancellationToken cancel)
+    static bool PrefersMember(CliContext context, ParseResult parsed, DeployPlan plan, ComposeFlags compose)
     {
         if (context.IsOnLinux || !context.IsRemote(parsed) || !BuildPlace.HasBuild(plan))
             return false;
-        using var admin = context.Admin(parsed);
-        var check = AppProcessRoutes.Check.With(AppProcessRoutes.Pool, plan.Project.Flags.Pool)
-            .With(AppRoutes.DiscardFiles, true).With(AppRoutes.AdoptData, true);
-        // Layers and builds on members begin at the same level.
-        var obstacle = BuildPlace.LocalInputOf(plan, compose) is { } input ? $"the project takes {input}"
-            : (await admin.CallAsync(check, plan.Project.Draft, cancel)).TakesLayers ? null
-            : "members build only after an upgrade and `quil upgrade finish`";
-        context.Say(parsed, obstacle is null
+        var input = BuildPlace.LocalInputOf(plan, compose);
+        context.Say(parsed, input is null
             ? $"building on a member, because this computer does not run Linux; {BuildPlace.LocalOption} builds here"
-            : $"building on this computer, because {obstacle}");
-        return obstacle is null;
+            : $"building on this computer, because the project takes {input}");
+        return input is null;
     }
 
     static async Task DeployProcessAsync(

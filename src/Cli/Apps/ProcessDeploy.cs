@@ -47,14 +47,10 @@ sealed class ProcessDeploy(
         if (Project.Recipe.IsSite)
             return await DeploySiteAsync(folder, cancel);
         // A build can take minutes, so what the network would refuse is found first.
-        var check = await CheckDraftAsync(cancel);
+        var check = await CheckAsync(Project.Draft, cancel);
         // An outage of the registry must not move the app to another version of its runtime.
         if (check.HasLiveImage == true)
             plan = plan with { WithoutImage = null };
-        if (Project.Flags.Outbound is not null && check.TakesOutbound != true)
-            throw NodeLacks(BuildFlags.Outbound);
-        if (Project.Flags.IsForHosts && check.Pool is null)
-            throw NodeLacks("pools");
         var isOnHosts = check.Pool is not (null or PoolNames.Members);
         if (check.Problem is { } problem)
         {
@@ -124,43 +120,8 @@ sealed class ProcessDeploy(
     SourceFolder[] PackageFolders(BuildFolder folder)
         => [folder.Copy.Folder(Project.Recipe.PathOf(Project.Source)), folder.Copy];
 
-    static CliException NodeLacks(string feature) => new(ExitCode.Failed, IVolumeFiles.Unsupported,
-        $"this node's version has no {feature}", "upgrade all members, then run `quil upgrade finish`");
-
     static List<StackService> AddOnsOf(AppCheckView check)
         => [.. check.AddOns?.Select(static one => AddOns.Named(one.Name) with { Reference = one.Image }) ?? []];
-
-    /// <summary>A node of an earlier release ignores the fields that it does not know.</summary>
-    async Task<AppCheckView> CheckDraftAsync(CancellationToken cancel)
-    {
-        var process = Project.Manifest.Process!;
-        AppCheckView check;
-        try
-        {
-            check = await CheckAsync(Project.Draft, cancel);
-        }
-        catch (CliException e) when (process.Stack is not null && e.ExitCode == ExitCode.Usage)
-        {
-            if (await LacksStacksAsync(cancel))
-                throw NodeLacks("stacks");
-            throw;
-        }
-        return !process.HasVolumes || check.HasVolume ? check
-            : throw NodeLacks(process.Stack is null ? "volumes" : "stacks");
-    }
-
-    async Task<bool> LacksStacksAsync(CancellationToken cancel)
-    {
-        try
-        {
-            var plain = new ProcessBuild(Project.Draft.Name, new() { Web = ProcessProject.Undecided });
-            return (await admin.CallAsync(AppProcessRoutes.Check, plain, cancel)).AddOns is null;
-        }
-        catch (CliException)
-        {
-            return false;
-        }
-    }
 
     async Task<AppCheckView> CheckAsync(ProcessBuild build, CancellationToken cancel)
     {

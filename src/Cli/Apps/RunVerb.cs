@@ -60,9 +60,6 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         {
             await foreach (var item in admin.LinesAsync(AppProcessRoutes.Run.With(AppRoutes.App, app), body, cancel))
             {
-                if (item is { Run: not null, HasOptions: null } && request is not { User: null, Columns: null })
-                    throw new CliException(ExitCode.Failed, "RunFailed", "this node's version has no --user or --tty",
-                        "upgrade all members, then run `quil upgrade finish`");
                 if (item.Run is { } id)
                     input = SendInputAsync(id, keys is null ? Console.OpenStandardInput : keys.Open, ended.Token);
                 Write(item.Stdout, stdout, context.Output);

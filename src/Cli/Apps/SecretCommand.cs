@@ -70,9 +70,9 @@ static class SecretCommand
         }
         catch (CliException absent) when (absent.ExitCode == ExitCode.NotFound)
         {
-            var listed = (await VariablesVerb.TryListAsync(admin, app, parsed, cancel))?.Items
+            var listed = (await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel)).Items
                 .Where(static one => one is { ForApp: true, IsRemoved: null }).Select(static one => one.Name).ToList();
-            if (listed is null or [])
+            if (listed is [])
                 throw;
             return listed;
         }

@@ -29,7 +29,8 @@ static class SourceVerbs
                 if (variables.FirstOrDefault(one => one.Value is not null && !ManifestRules.IsIdentifier(one.Key)).Key
                     is { } odd)
                     throw new CliException(ExitCode.Usage, "Invalid", $"{odd} must be {ManifestRules.Identifier}");
-                var list = variables.Count == 0 ? null : await VariablesVerb.TryListAsync(admin, app, parsed, cancel);
+                var list = variables.Count == 0 ? null
+                    : await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel);
                 if (parsed.GetValue(login) is { } registry)
                     logins[registry] = await ReadSecretAsync(context, "USER:PASSWORD: ", cancel);
                 var onlyShows = all.All(one => parsed.GetResult(one) is null or { Implicit: true });
@@ -38,7 +39,7 @@ static class SourceVerbs
                     Branch = parsed.GetValue(branch),
                     Path = parsed.GetValue(path),
                     Flags = FlagsOf(parsed.GetValue(flags)!),
-                    Variables = list is null ? variables : variables.Where(one => one.Value is null).ToDictionary(),
+                    Variables = variables.Where(one => one.Value is null).ToDictionary(),
                     Logins = logins,
                     Repository = parsed.GetValue(disconnect) ? "" : null,
                     Resumes = parsed.GetValue(resume),
@@ -48,8 +49,6 @@ static class SourceVerbs
                 await ApplyAsync(context, parsed, admin, app, change, cancel);
                 foreach (var name in parsed.GetValue(unset)!.Where(name => IsOnlySecret(list, name)))
                     context.Say(parsed, $"{name} stays, since it is a secret; `quil app secret rm` removes it");
-                if (list is null && variables.Values.Any(static value => value is not null))
-                    context.Say(parsed, "only builds get these variables, until `quil upgrade finish` has been run");
             }, [app, .. all]);
     }
 

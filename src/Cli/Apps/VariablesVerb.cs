@@ -38,20 +38,6 @@ static class VariablesVerb
             }, app, reveal);
     }
 
-    /// <returns>Null if the node has no such list, or the caller may not read it.</returns>
-    public static async Task<VariablesView?> TryListAsync(
-        AdminClient admin, AppArgument app, ParseResult parsed, CancellationToken cancel)
-    {
-        try
-        {
-            return await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel);
-        }
-        catch (CliException e) when (e.ExitCode is ExitCode.NotFound or ExitCode.Usage || e.Code == AdminErrors.Denied)
-        {
-            return null;
-        }
-    }
-
     static string ReachOf(VariableView variable) => variable switch
     {
         { IsRemoved: true } => "nothing",

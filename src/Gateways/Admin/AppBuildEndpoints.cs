@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
@@ -155,7 +154,6 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     async Task<AppUpdate> ChangeAccessAsync(HttpContext http, AppPlatform apps)
     {
         var change = await ReadPrivateAsync(AppBuildRoutes.ChangeAccess, http);
-        await context.Services!.RequireLevelAsync(ChainLevel.Integrity, "this change", http.RequestAborted);
         await new FileGuard(context, http).CheckSwitchAsync(AppRequests.Name(http), change.ApplyTo);
         var update = await EditAsync(http, app => AppCalls.ChangeAccess(app, change));
         AuditedRequest.Of(http).Note($"public={(update.Manifest.Http.IsPublic ? "true" : "false")} "
@@ -177,10 +175,6 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         return new(password);
     }
 
-    /// <summary>An earlier leader does not know these calls.</summary>
     async Task<AppUpdate> EditAsync(HttpContext http, Func<string, Call> call)
-    {
-        await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "this change", http.RequestAborted);
-        return AppCalls.ReadUpdate(await context.Services.AskAsync(call(AppRequests.Name(http)), http.RequestAborted));
-    }
+        => AppCalls.ReadUpdate(await context.Services!.AskAsync(call(AppRequests.Name(http)), http.RequestAborted));
 }

@@ -76,8 +76,8 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         return new(missing.ConvertAll(static file => file.Sha256), manifest.Process!.HasDatabase, problem)
         {
             HasVolume = manifest.Process.HasVolumes,
-            TakesLayers = await apps.ProcessDeployer.TakesLayersAsync(http.RequestAborted),
-            ImportsArchive = !ImageStack.HasEarlierLayout(manifest.Process)
+            TakesLayers = true,
+            ImportsArchive = !ImageStack.HasPlainLayout(manifest.Process)
                 && await apps.ProcessDeployer.ImportsArchiveAsync(manifest.Name, http.RequestAborted),
             LacksPythonPackage = pool.Pool is not null ? pool.LacksPythonPackage
                 : support is null ? null : RuntimeMatch.LacksPythonPackage(manifest.Process, support),
@@ -158,7 +158,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppRolloutView> CancelAsync(HttpContext http, AppPlatform apps)
     {
-        AppCalls.Open(await AskAsync(http, ProcessCalls.Cancel(AppRequests.Name(http), RolloutOf(http))));
+        (await AskAsync(http, ProcessCalls.Cancel(AppRequests.Name(http), RolloutOf(http)))).Open();
         return await ProgressAsync(http, apps);
     }
 
@@ -182,8 +182,6 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
         var service = ServiceOf(http, app, "use `quil app scale`");
-        // An earlier leader does not know the call.
-        await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "disabling a service", http.RequestAborted);
         return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.EnableService(app.Name, service.Name, isEnabled)));
     }
 
@@ -197,7 +195,6 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
     {
         if (await AppProcessRoutes.Move.ReadAsync(http) is not { Pool: { } pool })
             throw AdminException.BadRequest("""the body must be like {"pool":"web"}""");
-        await context.Services!.RequireLevelAsync(HostRows.Level, AppPools.Feature, http.RequestAborted);
         if (apps.Client.Directory.Find(AppRequests.Name(http))?.Pool != PoolNames.Parse(pool))
             await new FileGuard(context, http).CheckStopAsync();
         return AppCalls.ReadUpdate(await AskAsync(http, ProcessCalls.Move(AppRequests.Name(http), pool)));

@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -97,8 +96,6 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         var service = request.Service is { } name
             ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process), remedy) : null;
         var options = OptionsOf(request);
-        if (options is not null)
-            await context.Services!.RequireLevelAsync(ChainLevel.Longevity, "--user or --tty", http.RequestAborted);
         var processes = await apps.Client.ProcessesAsync();
         var (id, input) = (RandomNumberGenerator.GetHexString(32, lowercase: true), new Pipe());
         if (request.HasInput)

@@ -1,8 +1,6 @@
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 
@@ -31,8 +29,7 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
     public async Task<AppUpdate?> TrySetSecretsAsync(
         HttpContext http, AppPlatform apps, IReadOnlyDictionary<string, string?> secrets)
     {
-        if (AdminCaller.Of(http).Token is not (null or { Scope: AdminToken.All })
-            || await context.Services!.LevelAsync(http.RequestAborted) < ChainLevel.Integrity)
+        if (AdminCaller.Of(http).Token is not (null or { Scope: AdminToken.All }))
             return null;
         var change = new VariableChange
         {
@@ -49,7 +46,6 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
         string[] names = [.. change.Set?.Keys ?? [], .. change.Remove ?? []];
         if (names.Length is 0 or > CountMax)
             throw AdminException.BadRequest($"set and remove must name 1 to {CountMax} variables together");
-        await context.Services!.RequireLevelAsync(ChainLevel.Integrity, VariableEditor.Feature, http.RequestAborted);
         var secrets = (change.Set?.AsEnumerable() ?? []).Where(static one => one.Value?.Value is not null)
             .ToDictionary(static one => one.Key, static one => one.Value.Value);
         foreach (var name in change.Remove?.OfType<string>() ?? [])
@@ -70,7 +66,5 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
         return AppCalls.ReadUpdate(await AskAsync(http, VariableCalls.Change(name, change, sparesBuildOnly)));
     }
 
-    async Task<Answer> AskAsync(HttpContext http, Call call)
-        => await context.Services!.AskAsync(call, http.RequestAborted) is { Code: not Refusal.NoAction } answer ? answer
-            : throw TableTransaction.LevelTooLow(ChainLevel.Integrity, VariableEditor.Feature);
+    Task<Answer> AskAsync(HttpContext http, Call call) => context.Services!.AskAsync(call, http.RequestAborted);
 }

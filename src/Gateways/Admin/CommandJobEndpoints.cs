@@ -1,7 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -36,12 +35,6 @@ sealed class CommandJobEndpoints(AdminContext context) : ICommandPalette
             + (command.Market is { } market ? $" on=market budget={market.Budget}" : ""));
         spec.Check();
         CommandModule.Check(request.Name, request.Module);
-        await context.Services!.RequireLevelAsync(ChainLevel.Resilience, JobService.CommandFeature, cancel);
-        if (request.Module.Length > AppLimits.CodeBytesMax)
-        {
-            await context.Services.RequireLevelAsync(
-                ChainLevel.Longevity, $"a module above {AppLimits.CodeBytesMax >> 20} MiB", cancel);
-        }
         if (await platform.Objects.ListAsync(IAppObjects.Root, spec.Over.Bucket, spec.Over.Prefix, null, cancel) is [])
             throw spec.Over.NoObjects();
         var warning = command.Market is null ? null

@@ -62,9 +62,7 @@ sealed class HostEndpoints(AdminContext context) : ICommandPalette
     async Task<ItemList<HostView>> ListAsync(HttpContext http)
     {
         var answer = await context.Services!.AskAsync(PoolCalls.List(), http.RequestAborted);
-        // A leader of 0.6.0 does not know the call, and its network has no hosts.
-        var hosts = answer.Code == Refusal.NoAction ? []
-            : await JoinEndpoints.ExplainAsync(() => Task.FromResult(PoolCalls.Read(answer).Hosts));
+        var hosts = await JoinEndpoints.ExplainAsync(() => Task.FromResult(PoolCalls.Read(answer).Hosts));
         if (hosts.Count == 0)
             return new([]);
         var acceptor = await Asking.Ask<IHostAcceptor>(context.Actors.Files, new GetHostAcceptor(), Deadlines.Replica);

@@ -64,10 +64,10 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>Whether the new version would keep folders in a volume.</summary>
     public bool HasVolume { get; init; }
 
-    /// <summary>Whether an image may come as an archive for each layer, and exceed 2 GiB.</summary>
+    /// <summary>Always true: an image may come as an archive for each layer, and exceed 2 GiB.</summary>
     public bool TakesLayers { get; init; }
 
-    /// <summary>True if this node knows the build's `outbound`.</summary>
+    /// <summary>Always true: the build's `outbound` applies.</summary>
     public bool? TakesOutbound { get; init; }
 
     /// <summary>True if the app's live version runs in an image.</summary>
@@ -76,11 +76,11 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     /// <summary>True if a volume at /app fits the network's level, and the app as it runs now.</summary>
     public bool? MayKeepApp { get; init; }
 
-    /// <summary>The pool in which it would run, or `members`. Releases without hosts omit it.</summary>
+    /// <summary>The pool in which it would run, or `members`.</summary>
     public string? Pool { get; init; }
 
     /// <summary>Whether an image from an archive is read like any other, with all its owners. It is false for an
-    /// app whose archive 0.5.0 or an earlier release has deployed.</summary>
+    /// app in the plain layout, whose user owns root's files, and which keeps no VOLUME.</summary>
     public bool ImportsArchive { get; init; }
 
     /// <summary>Whether the build has used a Python package of its machine that this node or the pool lacks.</summary>

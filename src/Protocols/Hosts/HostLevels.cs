@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 
 namespace QuilActors.Protocols.Hosts;
@@ -7,9 +6,8 @@ namespace QuilActors.Protocols.Hosts;
 /// <summary>Hosts have no vote, but read what a level allows, so the level waits for them.</summary>
 static class HostLevels
 {
-    /// <summary>Whether the network can have hosts, and the vote for a further level has not begun.</summary>
-    public static bool MayWait(UpgradeView view)
-        => view.Level >= HostRows.Level && view.Level < view.Highest && !view.IsRising;
+    /// <summary>Whether there is a further level, whose vote has not begun.</summary>
+    public static bool MayWait(UpgradeView view) => view.Level < view.Highest && !view.IsRising;
 
     /// <param name="without">The hosts and members that the operator excludes, as typed.</param>
     /// <returns>Null if the vote for that level may start.</returns>

@@ -42,7 +42,7 @@ static class SystemCallFilter
         new("settimeofday", 164, 170), new("clock_settime", 227, 112), new("bpf", 321, 280),
     ];
 
-    /// <summary>These work without privileges, so an app of 0.5.0 may depend on them.</summary>
+    /// <summary>These work without privileges, so an app without strict isolation may depend on them.</summary>
     static readonly Rule[] IfStrict =
     [
         // Network namespaces do not confine AF_VSOCK.

@@ -27,16 +27,22 @@ static class ImageReader
     const string DockerIndex = "manifest.json";
     const int ManifestsMax = 256;
 
-    /// <summary>Verifies the image, and writes its file system as one reproducible tar archive, with owners.</summary>
-    /// <exception cref="Refusal">The image is missing, damaged, ambiguous or too large.</exception>
-    public static ImageConfig Flatten(ImageLocation location, Stream tar, CancellationToken cancel)
-        => Flatten(location, tar, (image, _) => ImageSettings.Of(image), cancel);
-
-    /// <summary>The same for an app's own image, which gets a port and a HOME.</summary>
+    /// <summary>Verifies an app's own image, and writes its file system as one reproducible tar archive, with owners.
+    /// The image gets a port and a HOME.</summary>
     /// <param name="choosePort">Gets the exposed TCP ports.</param>
+    /// <exception cref="Refusal">The image is missing, damaged, ambiguous or too large.</exception>
     public static ImageConfig Flatten(string source, Stream tar, Func<int[], int?> choosePort, CancellationToken cancel)
-        => Flatten(new ImageLocation(source), tar,
-            (image, tree) => ImageSettings.ForApp(image, tree, choosePort), cancel);
+        => Build(new(source), (image, tree) => ImageSettings.ForApp(image, tree, choosePort), (tree, layers) =>
+        {
+            var files = tree.List(0, layers.Count);
+            if (files.Count > IProcessSandbox.FilesMax || ImageParts.SizeOf(files) > IProcessSandbox.BytesMax)
+            {
+                throw new InvalidDataException($"it has more than {IProcessSandbox.BytesMax >> 30} GiB or "
+                    + $"{IProcessSandbox.FilesMax:N0} files, the most for an archive in the plain layout; "
+                    + "deploy it from a registry, or under a new name where volumes are available");
+            }
+            tree.Write(files, tar, cancel);
+        }, cancel);
 
     /// <summary>Verifies the image, and divides it into archives for an overlay.</summary>
     /// <param name="store">Gets each part, the lowest first. A part can be written only during that call.</param>
@@ -47,20 +53,6 @@ static class ImageReader
     /// <summary>A text that is equal for images with the same files and settings. It needs no layer.</summary>
     public static string Identify(ImageLocation location)
         => Read(location, (_, _, image) => JsonSerializer.Serialize(image));
-
-    static ImageConfig Flatten(
-        ImageLocation location, Stream tar, Func<Configuration, ImageTree, ImageConfig> configure,
-        CancellationToken cancel) => Build(location, configure, (tree, layers) =>
-        {
-            var files = tree.List(0, layers.Count);
-            if (files.Count > IProcessSandbox.FilesMax || ImageParts.SizeOf(files) > IProcessSandbox.BytesMax)
-            {
-                throw new InvalidDataException($"it has more than {IProcessSandbox.BytesMax >> 30} GiB or "
-                    + $"{IProcessSandbox.FilesMax:N0} files, so it needs `quil upgrade finish`; "
-                    + "an app that 0.5.0 deployed from an archive also needs a new name");
-            }
-            tree.Write(files, tar, cancel);
-        }, cancel);
 
     static ImageConfig Build(
         ImageLocation location, Func<Configuration, ImageTree, ImageConfig> configure,

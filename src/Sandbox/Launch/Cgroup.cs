@@ -86,7 +86,7 @@ sealed class Cgroup(string parent, string sandboxId)
         }
     }
 
-    /// <summary>The kernel counts every tmpfs, which an app of 0.5.0 does not expect.</summary>
+    /// <summary>The kernel counts every tmpfs, but without strict isolation none is part of the limit.</summary>
     static long UncountedBytes(LaunchPlan plan) => plan.IsStrict ? 0 : plan.Container?.Mounts
         .Where(mount => mount.Kind == MountKind.Tmpfs).Sum(mount => mount.SizeBytes ?? plan.MemoryBytes)
         ?? ContainerSpec.DefaultSharedMemoryBytes;

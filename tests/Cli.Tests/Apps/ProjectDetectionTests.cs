@@ -269,8 +269,7 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
         live = site with { Http = site.Http with { IsPublic = true } };
         Assert.False(Next(null));
 
-        bool Next(bool? flag)
-            => (live = SiteAccess.Apply(SiteAccess.Of(flag), live, site, records: true)).Http.IsPublic;
+        bool Next(bool? flag) => (live = SiteAccess.Apply(SiteAccess.Of(flag), live, site)).Http.IsPublic;
     }
 
     [Theory]

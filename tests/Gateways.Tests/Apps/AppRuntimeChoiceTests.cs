@@ -1,6 +1,4 @@
 using System.Text.Json;
-using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Tests.Apps;
@@ -11,22 +9,11 @@ public sealed class AppRuntimeChoiceTests
     static readonly byte[] Script = TestZip.Of(("index.js", "code"));
 
     [Fact]
-    public async Task While_an_older_member_may_run_no_version_has_a_runtime_that_it_lacks()
-    {
-        await using var rig = new DeployRig { Level = ChainLevel.Market };
-        var update = await rig.DeployAsync(Shop, Script);
-        Assert.DoesNotContain("Runtime", JsonSerializer.Serialize(update.Manifest, AppJson.Default.AppManifest));
-        Assert.Contains("quil upgrade finish", Assert.Single(update.Notes));
-        var refusal = await Assert.ThrowsAsync<Refusal>(() => rig.DeployAsync(Shop with { Runtime = 2 }, Script));
-        Assert.Contains("runtime 2 needs chain level 5", refusal.Message);
-    }
-
-    [Fact]
     public async Task Only_an_upload_of_code_changes_the_runtime()
     {
-        await using var rig = new DeployRig { Level = ChainLevel.Market };
-        var old = (await rig.DeployAsync(Shop, Script)).Manifest;
-        rig.Level = ChainLevel.Safety;
+        await using var rig = new DeployRig();
+        var old = (await rig.DeployAsync(Shop with { Runtime = 1 }, Script)).Manifest;
+        Assert.DoesNotContain("Runtime", JsonSerializer.Serialize(old, AppJson.Default.AppManifest));
         Assert.Null((await rig.Deployer.SetSecretAsync(IAppObjects.Root, "shop", "A", "b", default)).Manifest.Runtime);
         Assert.Null((await rig.DeployAsync(old with { Limits = AppLimits.Highest }, zip: null)).Manifest.Runtime);
         Assert.Null((await rig.DeployAsync(Shop with { Runtime = 1 }, Script)).Manifest.Runtime);

@@ -5,7 +5,6 @@ using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.Tests.Fakes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
@@ -44,8 +43,6 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
 
     public ProcessDeployer Processes { get; }
 
-    public int Level { get; set; } = ChainLevel.Highest;
-
     public Rows Rows { get; private set; } = Rows.Empty;
 
     /// <summary>Can replace the response to a call that has been carried out.</summary>
@@ -56,10 +53,7 @@ sealed class DeployRig : IGuestRunner, IAsyncDisposable
         lock (_gate)
         {
             var tx = new TableTransaction(
-                Rows, _account, 1_800_000_000_000, RandomNumberGenerator.GetBytes, RowJson.Of)
-            {
-                Level = Level,
-            };
+                Rows, _account, 1_800_000_000_000, RandomNumberGenerator.GetBytes, RowJson.Of);
             try
             {
                 (var output, Rows) = (ServiceDispatcher.Run(tx, call), tx.Rows);

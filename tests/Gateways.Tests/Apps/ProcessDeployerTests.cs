@@ -1,6 +1,5 @@
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Services.Apps;
@@ -43,15 +42,6 @@ public sealed class ProcessDeployerTests
         }
         Assert.Empty(await rig.Files.ListAsync("", default));
         Assert.Equal(AppRows.NoSuchApp, rig.Ask(AppCalls.Get("shop")).Code);
-    }
-
-    [Fact]
-    public async Task A_network_that_is_still_being_upgraded_refuses_before_the_upload()
-    {
-        await using var rig = new DeployRig { Level = ChainLevel.Safety - 1 };
-        var refusal = await Assert.ThrowsAsync<Refusal>(() => DeployAsync(rig, Build, Content));
-        Assert.Contains("quil upgrade finish", refusal.Message);
-        Assert.Equal([Archive], await rig.Files.MissingAsync([Archive], default));
     }
 
     [Theory]

@@ -23,8 +23,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     readonly SlotGate[] _gates =
         [.. Enum.GetValues<SlotPool>().Select(pool => new SlotGate(system, LimitsOf(pool, ports)))];
 
-    /// <summary>Its numbers are below those of stored logs, so a cursor from before their level skips nothing.
-    /// </summary>
+    /// <summary>Its numbers are below those of stored logs, so its cursors skip none of their lines.</summary>
     public AppLogs Logs { get; } = new((long)(NodeChance.Of(system).Random.Next() >> 8));
 
     /// <inheritdoc cref="RunnerHealth.Problem"/>

@@ -112,7 +112,7 @@ sealed class InstanceLifecycle(
         // An earlier primary may still have an intact working copy, from which it repairs the history.
         if (failure.Fault == DatabaseFault.Damaged && !instance.IsCandidate && MayMove())
             return new(LastResort, $"{failure.Code}: {failure.Message}");
-        // A member with a full disk cannot catch up. It then writes no history, and below level 6 reads none.
+        // A member with a full disk cannot catch up. It then writes no history.
         if (failure.Fault == DatabaseFault.Unavailable && !WasReady && !instance.IsCandidate && MayMove()
             && scope.Ports.Databases!.SpareBytes(DiskUse.NewData) <= 0)
             return new(LastResort, $"{failure.Code}: {failure.Message}");

@@ -62,7 +62,7 @@ sealed record AppProject(string Folder, byte[] Conf, AppManifest Manifest, strin
     {
         if (Manifest.Main is null && AppConf.TextIn(Conf, AppConf.FileName, "http", "public") is null)
         {
-            // A node of 0.6.0 reads only the file.
+            // `quil app dev` sends only the file.
             var conf = flags.IsPublic == true ? ConfText.With(Conf, ("http.public", "true")) : Conf;
             return Repeating(flags with { IsPublic = null }) with
             { Conf = conf, Access = SiteAccess.Of(flags.IsPublic) };

@@ -126,7 +126,7 @@ sealed partial class ProjectSurvey(SourceFolder source, DeployFlags flags)
 
     Recipe WithNode(ProjectKind kind)
     {
-        // Nothing keeps such a package apart from its workspace, since no earlier release could deploy it.
+        // Only flags keep such a package apart from its workspace.
         var isAlone = flags.SkipsBuild || (flags.Context is not null && !NeedsWorkspace);
         return new()
         { Kind = kind, Node = HasPackage ? new(_package, isAlone ? null : Workspace) { Kind = kind } : null };

@@ -3,7 +3,7 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The values of <c>--build</c>.</summary>
 enum BuildMethod { Auto, Dockerfile, Installed, Official, Site }
 
-/// <summary>How a project without an image of its own is built. The default is the build of 0.6.0.</summary>
+/// <summary>How a project without an image of its own is built. The default has the standard steps.</summary>
 sealed record Recipe
 {
     /// <summary>Null if the project names its command.</summary>

@@ -31,12 +31,8 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     public TimeSpan Backoff { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>If false, each image becomes one archive within the limits of 0.5.0.</summary>
-    public bool KeepsLayers { get; init; } = true;
-
     public static ImageImporter For(CliContext context, ParseResult parsed, AppCheckView node, Action<string> say)
-        => new(context.Environment, node.Platform, say)
-        { Progress = new(context, parsed), KeepsLayers = node.TakesLayers };
+        => new(context.Environment, node.Platform, say) { Progress = new(context, parsed) };
 
     /// <exception cref="CliException">It is missing, damaged or too large, or its build failed.</exception>
     public async Task<ImportedImage> ImportAsync(ImageSource source, CancellationToken cancel)
@@ -67,7 +63,7 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     public void Dispose() => _cache.Dispose();
 
-    string KeyOf(ImageLocation image) => $"merged {MergeVersion} {KeepsLayers} {ImageReader.Identify(image)}";
+    string KeyOf(ImageLocation image) => $"merged {MergeVersion} {ImageReader.Identify(image)}";
 
     async Task<ImportedImage> PullAsync(string text, string wanted, CancellationToken cancel)
     {
@@ -133,12 +129,8 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
     {
         say($"packing the layers of {location.Name}");
         var archives = new List<AppFile>();
-        ImageConfig? config = null;
-        if (KeepsLayers)
-            config = ImageReader.Split(location, Add, cancel);
-        else
-            archives.Add(Compress(tar => config = ImageReader.Flatten(location, tar, cancel)));
-        var image = ImageOf(config!, [.. archives]);
+        var config = ImageReader.Split(location, Add, cancel);
+        var image = ImageOf(config, [.. archives]);
         _cache.Remember(key, image);
         return image;
 

@@ -48,7 +48,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (flags.Method == BuildMethod.Dockerfile)
             return FromDockerfile(Dockerfile ?? RequireOne(survey.NestedDockerfiles()));
         if (!ProcessProject.DescribesProcess(path))
-            return NeedsImage(AppProject.Load(path)) ? From(new() { Kind = new("a site") }, isNew: false) : null;
+            return NeedsImage(AppProject.Load(path)) ? From(new() { Kind = new("a site") }, needsVersion: false) : null;
         var (package, isDeclared) = (new PackageJson(_source), ProcessProject.HasCommands(path));
         var isInVain = !isDeclared && NodeFrameworks.StartsInVain(package);
         if (ProcessProject.HasOwnApp(path) && !isInVain && flags.Method != BuildMethod.Site)
@@ -65,7 +65,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         {
             if (isInVain)
                 Remark("the start script is not used, because it would not serve the built app");
-            return From(recipe, isNew: true);
+            return From(recipe, needsVersion: true);
         }
         if (isInVain)
             return FromOwnApp(survey);
@@ -81,7 +81,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
                 IsOnMember ? $"choose one with `quil app source {flags.Name} --path {first}`, and deploy again"
                     : $"name the folder of one, as in `quil app deploy {first}`");
         }
-        return From(new(), isNew: true);
+        return From(new(), needsVersion: true);
     }
 
     static string List(IEnumerable<string> words) => string.Join(" and ", words);
@@ -147,7 +147,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
             return FromDockerfile(Dockerfile!, $", which is used because {advantage}")! with
             { WithoutImage = () => new BuildChooser(path, flags, shell) { LacksBaseImage = true }.Choose()! };
         }
-        // A project with a build command of its own was deployed without its workspace.
+        // A project with a build command of its own is deployed without its workspace.
         var recipe = plain.Build is null || flags.Context is not null ? survey.Declared() : new();
         if (recipe.Node is not null && MayChoose && flags.Context is null && PrefersDockerfile)
             return FromDockerfile(Dockerfile!);
@@ -156,7 +156,7 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
             Remark("the package is installed alone, without its workspace's lock file; "
                 + $"{Advise(BuildFlags.Context, _source.Relative(workspace.Root.Root))} installs it at the root");
         }
-        return From(recipe, isNew: recipe.Node is not null);
+        return From(recipe, needsVersion: recipe.Node is not null);
     }
 
     DeployPlan? FromWorkspace(PackageJson app)
@@ -181,8 +181,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         };
     }
 
-    /// <param name="isNew">Whether 0.6.0 could not have run it.</param>
-    DeployPlan? From(Recipe recipe, bool isNew)
+    /// <param name="needsVersion">Whether a runtime below the project's version counts as missing.</param>
+    DeployPlan? From(Recipe recipe, bool needsVersion)
     {
         Check(recipe);
         var project = ProcessProject.Load(path, flags, recipe: recipe)!;
@@ -193,7 +193,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
                      let version = one.Demand is null ? null : _tools.VersionOf(one.Tool)
                      where version is not null && !one.Demand!.Allows(version)
                      select (Toolchain: one, Version: version)).ToList();
-        var old = unmet.FindAll(one => isNew && new VersionDemand("", $"<{one.Toolchain.Tag}").Allows(one.Version));
+        var old = unmet.FindAll(
+            one => needsVersion && new VersionDemand("", $"<{one.Toolchain.Tag}").Allows(one.Version));
         var lacks = List(missing
             .Select(one => _tools.Has(one.Tool) ? one.MissingIn(_tools) ?? $"a tool of {one.Title}" : one.Title)
             .Concat(old.Select(static one => $"{one.Toolchain.Title} {one.Toolchain.Demand!.Range}")));

@@ -46,8 +46,7 @@ sealed class AppDeployer(
         {
             var found = await services.AskAsync(AppCalls.Get(manifest.Name), cancel);
             var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found).Manifest;
-            var records = await services.LevelAsync(cancel) >= ChainLevel.Integrity;
-            manifest = SiteAccess.Apply(access, live, manifest, records);
+            manifest = SiteAccess.Apply(access, live, manifest);
         }
         return await DeployAsync(user, manifest, archive, review is null ? new() : await review(manifest), cancel);
     });
@@ -86,25 +85,9 @@ sealed class AppDeployer(
     public async Task CheckAsync(Signer user, AppManifest manifest, DeployOptions options, CancellationToken cancel)
     {
         ManifestRules.Check(manifest);
-        // An older leader of the table would drop the processes instead of refusing them.
-        if (manifest.Process is not null)
-            await services.RequireLevelAsync(ChainLevel.Safety, "a process app", cancel);
-        if (manifest.Limits.HistoryBytes is not null)
-            await services.RequireLevelAsync(ChainLevel.Resilience, "limits.history", cancel);
-        if (EarlierLimits.ExceededBy(manifest) is { } excess)
-            await services.RequireLevelAsync(ChainLevel.Longevity, excess, cancel);
-        if (StackRules.NewFeatureOf(manifest) is { } feature)
-            await services.RequireLevelAsync(ChainLevel.Resilience, feature, cancel);
-        if (manifest.Http.Targets is not null)
-            await services.RequireLevelAsync(ChainLevel.Longevity, "http.services", cancel);
-        if (manifest.OutboundFlag is not null)
-            await services.RequireLevelAsync(ChainLevel.Integrity, OutboundChoice.Feature, cancel);
-        if (manifest.Process is { IsImageOfWorkers: true })
-            await services.RequireLevelAsync(ChainLevel.Integrity, AppProcess.ImageOfWorkers, cancel);
+        // A leader of the previous level would drop the setting instead of refusing it.
         if (ProcessRules.NewSettingOf(manifest) is { } setting)
             await services.RequireLevelAsync(ChainLevel.Defaults, setting, cancel);
-        if (options.Pool is { } pool && PoolNames.Parse(pool) is not null)
-            await services.RequireLevelAsync(HostRows.Level, AppPools.Feature, cancel);
         if (user.Build is { } claim)
             (await services.AskAsync(BuildCalls.Review(claim, manifest), cancel)).Open();
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, user, options), cancel));
@@ -238,10 +221,7 @@ sealed class AppDeployer(
         string? note = null;
         if (package is not null)
         {
-            // An older leader of the table would drop the runtime instead of refusing it.
-            if (!manifest.HasFirstRuntime)
-                await services.RequireLevelAsync(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}", cancel);
-            var selected = AppRuntimes.Select(manifest, await services.LevelAsync(cancel));
+            var selected = AppRuntimes.Select(manifest);
             note = manifest.Runtime is null ? AppRuntimes.NoteOn(selected, live?.Manifest) : null;
             manifest = await package.BuildAsync(selected, cancel);
         }
@@ -271,9 +251,9 @@ sealed class AppDeployer(
     async Task<IReadOnlyDictionary<string, string>> NextSecretsAsync(
         Signer user, AppManifest manifest, DeployedApp? live, CancellationToken cancel)
         => manifest.IsJavaScript && user.User == Call.Root
-            && await services.AskAsync(VariableCalls.NextSecrets(manifest.Name), cancel) is var answer
-            && answer.Code != Refusal.NoAction
-                ? VariableCalls.Read<VariableValues>(answer).Values : live?.Secrets ?? new Dictionary<string, string>();
+            ? VariableCalls.Read<VariableValues>(
+                await services.AskAsync(VariableCalls.NextSecrets(manifest.Name), cancel)).Values
+            : live?.Secrets ?? new Dictionary<string, string>();
 
     async Task CheckCodeAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? code, CancellationToken cancel)
     {

@@ -1,7 +1,6 @@
 using System.Text;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -20,12 +19,8 @@ sealed class BuildClient(ServicesClient services, AppDeployer deployer, AppFiles
     public Task<SourceState> DescribeAsync(string app, CancellationToken cancel)
         => CallAsync<SourceState>(BuildCalls.Describe(app), cancel);
 
-    /// <summary>An earlier leader does not know the call.</summary>
-    public async Task<SourceState> RemovePreviewAsync(string app, string branch, CancellationToken cancel)
-    {
-        await services.RequireLevelAsync(ChainLevel.Integrity, "deleting a preview with a push", cancel);
-        return await CallAsync<SourceState>(BuildCalls.RemovePreview(app, branch), cancel);
-    }
+    public Task<SourceState> RemovePreviewAsync(string app, string branch, CancellationToken cancel)
+        => CallAsync<SourceState>(BuildCalls.RemovePreview(app, branch), cancel);
 
     /// <param name="source">Empty for a build that needs no files.</param>
     /// <param name="head">See <see cref="BuildCalls.Submit"/>.</param>

@@ -1,5 +1,4 @@
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
@@ -33,11 +32,8 @@ sealed class ProcessDeployer(
                 CheckArchives([archive]);
         }
         var live = await FindLiveAsync(build.Name, cancel);
-        var manifest = await ImageStack.ResolveAsync(build, live?.Process, mayRun,
+        return await ImageStack.ResolveAsync(build, live?.Process, mayRun,
             one => one.Resolve(live, parseConf, claim?.IsOpenByDefault == true, FlagAdvice.Of(claim)));
-        if (VolumeRules.IsUsedBy(manifest))
-            await RequireVolumesAsync(cancel);
-        return manifest;
     }
 
     /// <summary>Tries a deploy without changing anything, and returns the archives that it would need.</summary>
@@ -51,20 +47,16 @@ sealed class ProcessDeployer(
 
     /// <param name="pool">See <see cref="DeployOptions.Pool"/>.</param>
     public async Task<PoolFit> FindPoolAsync(string name, string? pool, AppProcess process, CancellationToken cancel)
-        => await services.LevelAsync(cancel) < HostRows.Level ? new(Pool: null)
-            : AppCalls.Read<PoolFit>(await services.AskAsync(AppCalls.CheckPool(name, pool, process), cancel));
+        => AppCalls.Read<PoolFit>(await services.AskAsync(AppCalls.CheckPool(name, pool, process), cancel));
 
     /// <inheritdoc cref="Protocols.Admin.AppCheckView.Digests"/>
     public async Task<Dictionary<string, string>> LiveDigestsAsync(string name, CancellationToken cancel)
         => ((await FindLiveAsync(name, cancel))?.Process?.Stack?.Services ?? []).Where(one => one.Digest is not null)
             .DistinctBy(one => one.Reference).ToDictionary(one => one.Reference, one => one.Digest!);
 
-    public async Task<bool> TakesLayersAsync(CancellationToken cancel)
-        => await services.LevelAsync(cancel) >= ChainLevel.Longevity;
-
     /// <inheritdoc cref="Protocols.Admin.AppCheckView.ImportsArchive"/>
     public async Task<bool> ImportsArchiveAsync(string name, CancellationToken cancel)
-        => !ImageStack.HasEarlierLayout((await FindLiveAsync(name, cancel))?.Process);
+        => !ImageStack.HasPlainLayout((await FindLiveAsync(name, cancel))?.Process);
 
     /// <returns>Null if the live version has recorded none.</returns>
     public async Task<ComposeChoices?> FindChoicesAsync(string name, CancellationToken cancel)
@@ -102,14 +94,6 @@ sealed class ProcessDeployer(
                     $"a deploy token must upload {AppPaths.Quote(first.Path)}, because the live version lacks it");
             }
         }
-    }
-
-    async Task RequireVolumesAsync(CancellationToken cancel)
-    {
-        var answer = await services.AskAsync(ProcessCalls.CheckVolumes(), cancel);
-        if (answer.Code == Refusal.NoAction)
-            throw VolumeRules.LevelTooLow();
-        answer.Open();
     }
 
     async Task<AppManifest?> FindLiveAsync(string name, CancellationToken cancel)

@@ -1,5 +1,4 @@
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -55,8 +54,6 @@ sealed class FunctionInstaller(
     {
         var zip = code.Bytes!;
         manifest = manifest with { Function = manifest.Function! with { Archive = AppFiles.Describe("", zip) } };
-        // An older leader of the table would drop the engine instead of refusing it.
-        await services.RequireLevelAsync(ChainLevel.Safety, "a function that runs as a process", request.Aborted);
         AppCalls.ReadCheck(await services.AskAsync(AppCalls.Check(manifest, request.User, options), request.Aborted));
         await platform.Functions.PrepareAsync(manifest, zip, request.Aborted);
         return manifest;

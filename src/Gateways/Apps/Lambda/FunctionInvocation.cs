@@ -50,7 +50,7 @@ sealed class FunctionInvocation(AppsClient apps, FunctionStore store, LambdaRequ
     {
         if (payload.Length > EventBytesMax)
             throw new Refusal(LambdaRequest.TooLarge, $"the payload of an Event must be at most {EventBytesMax} bytes");
-        AppCalls.Open(await store.AskAsync(TriggerCalls.InvokeLater(function.App, function.Qualifier, payload)));
+        (await store.AskAsync(TriggerCalls.InvokeLater(function.App, function.Qualifier, payload))).Open();
         await request.RespondAsync(StatusCodes.Status202Accepted);
     }
 

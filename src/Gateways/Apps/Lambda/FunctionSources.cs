@@ -23,10 +23,7 @@ sealed class FunctionSources(AppPlatform platform, FunctionStore store, LambdaRe
         (await store.AskAsync(Call.Of("sqs", "GetQueueUrl", new() { ["QueueName"] = queue }))).Open();
         var tags = Labels.Tagged([], _input.Map("Tags", Labels.ValueCharsMax));
         if (tags.Count > 0)
-        {
             request.Authorize("TagResource", function.ResourceIn(store.Account));
-            await store.RequireLevelAsync(FunctionService.MappingTag);
-        }
         var update = await store.UpdateAsync(
             function, app => EventSourceMappings.Create(app.Manifest, id, _input, store.Account));
         var mapping = EventSourceMappings.Describe(store.Account, update.Manifest, id);

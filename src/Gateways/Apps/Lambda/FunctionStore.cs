@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -18,20 +17,17 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
     public Task<Answer> AskAsync(Call call) => services.AskAsync(call, request.Aborted);
 
     /// <summary>Runs an operation of <see cref="FunctionService"/> with the request's own parameters.</summary>
-    public async Task<JsonObject> RunAsync(string action) => AppCalls.Open(await AskAsync(
-        new Call(FunctionService.Service, action, Call.Root, "", Encoding.UTF8.GetBytes(request.Input.ToString()))));
+    public async Task<JsonObject> RunAsync(string action) => (await AskAsync(new Call(
+        FunctionService.Service, action, Call.Root, "", Encoding.UTF8.GetBytes(request.Input.ToString())))).Open();
 
     public async Task<JsonObject> RunAsync(string action, JsonObject input)
-        => AppCalls.Open(await AskAsync(Call.Of(FunctionService.Service, action, input)));
+        => (await AskAsync(Call.Of(FunctionService.Service, action, input))).Open();
 
     public Task<JsonObject> RunAsync(string action, FunctionArn function, JsonObject input)
     {
         input["FunctionName"] = function.In(Account);
         return RunAsync(action, input);
     }
-
-    public Task RequireLevelAsync(string what)
-        => services.RequireLevelAsync(ChainLevel.Deployments, what, request.Aborted);
 
     public async Task<DeployedApp> GetAsync(FunctionArn function)
     {

@@ -97,7 +97,7 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
             }
             using var refused = response;
             throw ProcessFailure.In(refused) ?? new(CallOutcome.BadAnswer,
-                $"the app's member answered with the status {(int)refused.StatusCode}; it may need an upgrade");
+                $"the app's member answered with the status {(int)refused.StatusCode}");
         }
         catch (Exception fault) when (fault is HttpRequestException or TimeoutException)
         {

@@ -22,7 +22,6 @@ sealed class HostInvitations(TableTransaction tx)
 
     public HostInvitationRow Invite(NewHostInvitation request)
     {
-        tx.RequireLevel(HostRows.Level, "a host");
         if (tx.Get<HostInvitationRow>(Prefix + request.Hash) is { } repeated)
             return repeated;
         var pool = PoolNames.Parse(request.Pool) ?? throw new Refusal(Refusal.Invalid,

@@ -47,7 +47,7 @@ sealed record HostSample(string App, long Serial, long Processor, long MemoryByt
 /// <param name="Name">Empty if it has only checked its token, and is no host yet.</param>
 sealed record HostWelcome(string Name, string Pool)
 {
-    /// <summary>The member's time, which has a frame of its own; null from a member of 0.7.0.</summary>
+    /// <summary>The member's time, which has a frame of its own; null if the member has sent none.</summary>
     public Instant? Time { get; init; }
 
     public static HostWelcome Read(ref CanonicalReader reader)

@@ -39,8 +39,7 @@ static class PoolCalls
     public static Call Heard(IReadOnlyList<Bytes32> hosts) => Of(nameof(Heard), new PoolRequest { Keys = hosts });
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static HostListing Read(Answer answer) => answer.Code == Refusal.NoAction
-        ? throw TableTransaction.LevelTooLow(HostRows.Level, "a host") : PoolJson.Default.Decode<HostListing>(answer);
+    public static HostListing Read(Answer answer) => PoolJson.Default.Decode<HostListing>(answer);
 
     static Call Of<T>(string action, T input)
         => new Call(Service, action, Call.Root, "", PoolJson.Default.Encode(input)).Idempotent();

@@ -153,10 +153,10 @@ public sealed class DeployPlanTests : ComposeTest
 
     [Theory]
     [InlineData("box.tar", "", true, true, "stack /srv")]
-    [InlineData("box.tar", "", true, false, "earlier")]
-    [InlineData("box.tar", "", false, true, "earlier")]
+    [InlineData("box.tar", "", true, false, "plain")]
+    [InlineData("box.tar", "", false, true, "plain")]
     [InlineData("box.tar", "database = on", true, false, "instances /srv")]
-    [InlineData("box.tar", "database = on", false, false, "earlier")]
+    [InlineData("box.tar", "database = on", false, false, "plain")]
     [InlineData("box.tar", "volume = \"/srv\"", false, false, "stack /srv")]
     [InlineData("box:1", "", false, false, "stack /srv")]
     public async Task An_archive_runs_without_its_VOLUME_where_no_member_can_keep_it(
@@ -169,8 +169,8 @@ public sealed class DeployPlanTests : ComposeTest
         var process = (await ImageStack.ResolveAsync(build, live: null, one => Task.FromResult(member.Suits(one)),
             one => one.Resolve(live: null, AppConf.Parse))).Process!;
 
-        Assert.Equal(layout, ImageStack.HasEarlierLayout(process) ? "earlier" : LayoutOf(process));
-        Assert.Equal(layout == "earlier", DiscardedFiles.Warnings(process, []) is [_]);
+        Assert.Equal(layout, ImageStack.HasPlainLayout(process) ? "plain" : LayoutOf(process));
+        Assert.Equal(layout == "plain", DiscardedFiles.Warnings(process, []) is [_]);
     }
 
     [Theory]

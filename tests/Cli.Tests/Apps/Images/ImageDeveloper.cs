@@ -15,8 +15,6 @@ sealed class ImageDeveloper : IDisposable
 
     public Dictionary<string, string> Variables { get; }
 
-    public bool KeepsLayers { get; set; } = true;
-
     /// <summary>Of the last import.</summary>
     public string Log { get; private set; } = "";
 
@@ -32,7 +30,7 @@ sealed class ImageDeveloper : IDisposable
     {
         Log = "";
         using var importer = new ImageImporter(Variables.GetValueOrDefault, platform, line => Log += $"{line}\n")
-        { Backoff = TimeSpan.Zero, KeepsLayers = KeepsLayers };
+        { Backoff = TimeSpan.Zero };
         return await importer.ImportAsync(source, default);
     }
 

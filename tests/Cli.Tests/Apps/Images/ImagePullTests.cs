@@ -53,7 +53,7 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_changed_layer_changes_one_archive_unless_the_network_needs_them_merged()
+    public async Task A_changed_layer_changes_one_archive()
     {
         _registry.Push("base", "old", "top");
         var first = (await _user.PullAsync("shop")).Archives;
@@ -61,8 +61,6 @@ public sealed class ImagePullTests : IAsyncLifetime, IDisposable
         Assert.Equal([true, false, true], (await _user.PullAsync("shop")).Archives.Select(one => first.Contains(one)));
         _registry.Push("base", "top", "base");
         Assert.Equal([first[2], first[0]], (await _user.PullAsync("shop")).Archives);
-        _user.KeepsLayers = false;
-        Assert.Equal(["base", "top"], ImageDeveloper.FilesOf(await _user.PullAsync("shop")).Select(one => one.Path));
     }
 
     [Fact]

@@ -187,13 +187,6 @@ public sealed class AppRegistryTests : RegistryTest
     }
 
     [Fact]
-    public void A_leader_without_the_registry_is_reported_as_needing_an_upgrade()
-    {
-        var answer = Ask(AppCalls.List() with { Service = "unknown" });
-        Assert.Contains("upgrade all members", Assert.Throws<Refusal>(() => AppCalls.ReadPage(answer)).Message);
-    }
-
-    [Fact]
     public void An_invalid_setting_is_refused_by_its_key()
     {
         (string Key, AppManifest Manifest)[] cases =

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
@@ -243,15 +242,6 @@ public sealed class BuildQueueTests : BuildTest
     [InlineData("--web")]
     [InlineData("@file")]
     public void Other_flags_are_refused(string flag) => Assert.Throws<Refusal>(() => BuildFlags.Check([flag]));
-
-    [Fact]
-    public void Nothing_is_written_that_the_last_release_cannot_read()
-    {
-        World.Level = ChainLevel.Resilience;
-        World.Ask(AppCalls.Deploy(Shop)).Open();
-        Assert.Throws<Refusal>(() => Push());
-        Assert.True(World.Ask(AppCalls.SetPassword("shop", "hash")).IsRefusal);
-    }
 
     [Fact]
     public void A_domain_outlasts_deploys_and_rollbacks_and_belongs_to_one_app()

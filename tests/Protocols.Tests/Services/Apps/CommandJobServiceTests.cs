@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -80,13 +79,6 @@ public sealed class CommandJobServiceTests
         _world.Sqs.Skip(1);
         List(Claim()!, 9, null);
         Assert.Equal("2b", Claim()!.Job.Spec.Id);
-    }
-
-    [Fact]
-    public void No_job_starts_while_a_member_may_run_an_earlier_release()
-    {
-        var earlier = new TriggerWorld { Table = { Level = ChainLevel.Resilience - 1 } };
-        Assert.Contains("quil upgrade finish", earlier.Ask(JobCalls.Start(new(Spec, 0))).Message);
     }
 
     [Theory]

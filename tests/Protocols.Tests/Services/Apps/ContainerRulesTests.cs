@@ -32,14 +32,14 @@ public sealed class ContainerRulesTests : RegistryTest
     }
 
     [Fact]
-    public void An_administrator_grants_all_but_not_to_a_copy_or_an_unchanged_service_of_an_earlier_release()
+    public void An_administrator_grants_all_but_not_to_a_copy_or_an_unchanged_service_without_a_grant()
     {
         var ofToken = Web with { Grant = ContainerGrant.Token };
 
         Assert.Equal(ContainerGrant.Full, GrantOf(ofToken, Web, isByToken: false));
         Assert.Equal(ContainerGrant.Token, GrantOf(ofToken, ofToken, isByToken: false));
         Assert.Null(GrantOf(Web, Web, isByToken: false));
-        Assert.Equal(ServiceRules.FirstCapabilities, ContainerSpec.For(null).Capabilities);
+        Assert.Equal(ServiceRules.BasicCapabilities, ContainerSpec.For(null).Capabilities);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class ContainerRulesTests : RegistryTest
     {
         var root = new AppProcess { Image = Image with { User = null }, Grant = ContainerGrant.Full };
         var live = Web with { Grant = ContainerGrant.Full };
-        var hardened = Web with { DroppedCapabilities = ServiceRules.FirstCapabilities };
+        var hardened = Web with { DroppedCapabilities = ServiceRules.BasicCapabilities };
 
         Assert.Equal(ContainerGrant.Token, GrantOf(live with { User = "0" }, Web, isByToken: true));
         Assert.Equal(ContainerGrant.Token, GrantOf(live with { NoNewPrivileges = false }, Web, isByToken: true));

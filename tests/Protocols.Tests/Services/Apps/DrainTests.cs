@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -26,13 +25,6 @@ public sealed class DrainTests
         Assert.Equal(DrainCalls.NoMajority, Begin(Members[0]).Code);
         _world.Ask(DrainCalls.Resume(Members[1])).Open();
         Assert.True(StateOf(Begin(Members[0])).IsDrained);
-    }
-
-    [Fact]
-    public void A_drain_needs_the_level()
-    {
-        _world.Level = ChainLevel.Safety;
-        Assert.Contains("quil upgrade finish", Begin(Members[0]).Message);
     }
 
     [Fact]

@@ -210,8 +210,6 @@ public sealed class ProcessPlanTests
         };
         _world.Ask(AppCalls.Deploy(new() { Name = "resize", Main = "index.js", Function = function })).Open();
         Assert.Equal(code, _world.Ask(AppCalls.SetSecret("resize", "NODE_OPTIONS", "") with { User = "ann" }).Code);
-        _world.Level = ProcessRules.Level - 1;
-        Assert.Matches("quil upgrade finish", _world.Ask(Deploy(Web)).Message);
     }
 
     [Fact]

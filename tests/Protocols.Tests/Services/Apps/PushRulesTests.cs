@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -149,12 +148,10 @@ public sealed class PushRulesTests : BuildTest
     }
 
     [Theory]
-    [InlineData(true, ChainLevel.Integrity, "*")]
-    [InlineData(true, ChainLevel.Longevity, "")]
-    [InlineData(false, ChainLevel.Integrity, "")]
-    public void An_administrators_build_opens_a_new_app(bool isByAdmin, int level, string outbound)
+    [InlineData(true, "*")]
+    [InlineData(false, "")]
+    public void An_administrators_build_opens_a_new_app(bool isByAdmin, string outbound)
     {
-        World.Level = level;
         PushWith(isByAdmin);
 
         Assert.Equal(outbound, string.Concat(Resolve(null, Claim()!.Claim.IsOpenByDefault).Outbound));

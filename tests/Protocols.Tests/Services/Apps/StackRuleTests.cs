@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Protocols.Tests.Services.Apps.ProcessWorld;
 
@@ -18,14 +17,10 @@ public sealed class StackRuleTests
     readonly ProcessWorld _world = new();
 
     [Fact]
-    public void A_host_or_a_disabled_service_needs_the_level_and_a_service_of_that_name()
+    public void A_host_or_a_disabled_service_needs_a_service_of_that_name()
     {
         var process = new AppProcess { Stack = new([Site, Db]) { Web = new("site", 80) } };
-        _world.Level = ChainLevel.Longevity - 1;
         _world.Apply(Deploy(process));
-        Assert.Contains("quil upgrade finish", _world.Ask(ProcessCalls.EnableService(Name, "db", false)).Message);
-        Assert.Contains("quil upgrade finish", DeployHost("db"));
-        _world.Level = ChainLevel.Longevity;
         Assert.Contains("a service of the stack", DeployHost("absent"));
         Assert.Contains("site or db", _world.Ask(ProcessCalls.EnableService(Name, "absent", false)).Message);
 
@@ -62,7 +57,7 @@ public sealed class StackRuleTests
     }
 
     [Fact]
-    public void An_invalid_stack_is_refused_and_so_is_any_before_the_upgrade()
+    public void An_invalid_stack_is_refused()
     {
         (string Rule, StackService Service)[] cases =
         [
@@ -76,20 +71,13 @@ public sealed class StackRuleTests
             ("set in the file or the image", Site with { Entrypoint = [] }),
         ];
         Assert.All(cases, one => Assert.Contains(one.Rule, _world.Ask(Deploy(Stack(Db, one.Service))).Message));
-
-        _world.Level = ChainLevel.Safety;
-        Assert.Contains("a stack", _world.Ask(Deploy(Stack(Db))).Message);
     }
 
     [Fact]
-    public void A_hundred_services_with_their_layers_need_the_upgrade()
+    public void A_hundred_services_with_their_layers_are_deployed()
     {
         var layered = Db with { Archives = [.. Enumerable.Range(0, 28).Select(n => new AppFile("a", $"{n:x64}", 1))] };
         StackService[] all = [.. Enumerable.Range(0, 100).Select(n => layered with { Name = $"s{n}" })];
-        _world.Level = ChainLevel.Resilience;
-        Assert.Contains("32 services", _world.Ask(Deploy(Stack(all))).Message);
-        Assert.Contains("8 archives", _world.Ask(Deploy(Stack(layered))).Message);
-        _world.Level = ChainLevel.Longevity;
         Assert.Contains("1 to 100", _world.Ask(Deploy(Stack([.. all, Db]))).Message);
         _world.Apply(Deploy(Stack(all)));
         Assert.True(ManifestRules.SizeOf(_world.App.Manifest) > ManifestRules.BytesMax);

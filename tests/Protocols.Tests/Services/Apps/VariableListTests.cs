@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -154,7 +153,7 @@ public sealed class VariableListTests : BuildTest
     }
 
     [Fact]
-    public void Values_of_the_last_release_keep_their_reach_until_a_change_names_them()
+    public void Values_outside_the_list_keep_their_reach_until_a_change_names_them()
     {
         Configure(new() { Variables = new Dictionary<string, string?> { ["OLD"] = "b", ["BOTH"] = "b" } });
         World.Ask(AppCalls.Deploy(Shop with { Vars = new Dictionary<string, string> { ["OLD"] = "file" } })).Open();
@@ -247,10 +246,6 @@ public sealed class VariableListTests : BuildTest
             World.Ask(VariableCalls.Change("shop", new() { Remove = [$"V{count}"] })).Open();
         }
         Assert.InRange(World.Rows[VariableList.Prefix + "shop"]!.Length, 40 << 10, 50 << 10);
-
-        World.Level = ChainLevel.Longevity;
-
-        Assert.Contains("quil upgrade finish", Assert.Throws<Refusal>(() => Set("C", "c")).Message);
     }
 
     void CancelRollout()

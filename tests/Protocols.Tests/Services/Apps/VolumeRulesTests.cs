@@ -22,6 +22,10 @@ public sealed class VolumeRulesTests
         => Assert.Contains(rule, _world.Ask(Deploy(Keeping("/data", path))).Message);
 
     [Fact]
+    public void A_member_of_the_previous_level_learns_that_volumes_are_known()
+        => Assert.False(_world.Ask(ProcessCalls.Restart("") with { Action = "CheckVolumes" }).IsRefusal);
+
+    [Fact]
     public void All_of_the_app_is_kept_only_from_source_and_at_level_9()
     {
         var whole = Keeping("/app");
@@ -37,12 +41,8 @@ public sealed class VolumeRulesTests
         ["/data", "/data2"], VolumeFolders.Normalize([" /data2", "//data/", "/data/./git", "/data"]));
 
     [Fact]
-    public void A_volume_needs_the_level_and_a_single_web_instance()
+    public void A_volume_needs_a_single_web_instance()
     {
-        _world.Level = ChainLevel.Safety;
-        Assert.Contains("quil upgrade finish", _world.Ask(Deploy(Keeping("/data"))).Message);
-
-        _world.Level = ChainLevel.Resilience;
         Assert.Contains("process.instances", _world.Ask(Deploy(Keeping("/data") with { Instances = 2 })).Message);
         _world.Apply(Deploy(Keeping("/data")));
         Assert.Contains("0 or 1", _world.Ask(Scale(2)).Message);

@@ -98,13 +98,6 @@ public sealed class HostInvitationTests
     [InlineData("wéb")]
     public void A_pool_needs_a_plain_name_of_its_own(string pool) => Refused(Refusal.Invalid, () => Invite(pool));
 
-    [Fact]
-    public void No_host_is_invited_while_a_member_may_run_an_earlier_release()
-    {
-        _world.Level = HostRows.Level - 1;
-        Assert.Contains("quil upgrade finish", Refused(Refusal.Invalid, () => Invite()), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

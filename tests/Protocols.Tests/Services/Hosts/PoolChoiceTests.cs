@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
@@ -107,11 +106,9 @@ public sealed class PoolChoiceTests
     }
 
     [Fact]
-    public void A_pool_needs_a_host_and_the_level()
+    public void A_pool_needs_a_host()
     {
         Assert.EndsWith("web, other, members", _world.Ask(Deploy(Stateless, "wbe")).Message);
-        _world.Level = ChainLevel.Longevity;
-        Assert.Contains("quil upgrade finish", _world.Ask(Deploy(Stateless)).Message);
 
         _world.Apply(Deploy(Stateless, PoolNames.Members));
 

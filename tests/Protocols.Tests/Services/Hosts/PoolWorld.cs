@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
@@ -29,8 +28,6 @@ sealed class PoolWorld
 
     public Rows Rows { get; private set; } = Rows.Empty;
 
-    public int Level { get; set; } = ChainLevel.Highest;
-
     /// <summary>The hosts and members that are silent.</summary>
     public HashSet<Bytes32> Down { get; } = [];
 
@@ -44,7 +41,6 @@ sealed class PoolWorld
         return RowJson.Of(type);
     })
     {
-        Level = Level,
         LeaderClock = (_term, _elapsed),
         FindMembers = () => new(ProcessWorld.Members.Length, [.. ProcessWorld.Members.Except(Down)]),
         Heartbeats = _heartbeats,

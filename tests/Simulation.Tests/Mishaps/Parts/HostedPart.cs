@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
@@ -15,7 +16,7 @@ sealed class HostedPart(string name, Cluster cluster, SimApps apps, SimHosts hos
     readonly ProcessPart _app = new(name, cluster, apps, settings) { Pool = SimHosts.Pool };
     bool _isDeployed;
 
-    public override int Level => HostRows.Level;
+    public override int Level => ChainLevel.Floor;
 
     /// <inheritdoc cref="ProcessPart.Primary"/>
     public SimNode? Primary => _app.Primary;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
@@ -88,8 +87,7 @@ static class BuildCalls
         => Of(nameof(EndPoll), new(job.App) { Lease = job.Number, Heads = heads, Error = error }).Idempotent();
 
     /// <exception cref="Refusal">The call was refused.</exception>
-    public static T Read<T>(Answer answer) => answer.Code != Refusal.NoAction ? BuildJson.Default.Decode<T>(answer)
-        : throw TableTransaction.LevelTooLow(ChainLevel.Longevity, BuildService.Feature);
+    public static T Read<T>(Answer answer) => BuildJson.Default.Decode<T>(answer);
 
     static Call Of(string action, BuildRequest request)
         => new(Service, action, Call.Root, "", BuildJson.Default.Encode(request));
@@ -121,7 +119,7 @@ sealed record SourceState(
     AppSource? Source, IReadOnlyList<BuildRow> Builds, IReadOnlyList<AppSource> Previews, string? Head,
     string? Problem)
 {
-    /// <summary>The numbers of the builds that cannot be repeated. A leader of 0.6.0 names none.</summary>
+    /// <summary>The numbers of the builds that cannot be repeated.</summary>
     public IReadOnlyList<int> WithoutSource { get => field ?? []; init; }
 
     /// <summary>The names of the listed variables that the steps of builds get.</summary>

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -27,6 +26,6 @@ static class BuildInputs
 
     /// <returns>Those of the version that runs; null if the build is needed whatever its own are.</returns>
     public static string? ToSkip(TableTransaction tx, BuildRow build)
-        => build.IsOptional == true && tx.Level >= ChainLevel.Integrity && AppRows.Find(tx, build.App) is { } app
+        => build.IsOptional == true && AppRows.Find(tx, build.App) is { } app
             && BuildQueue.HasRun(tx, app) ? BuildRows.OfLiveVersion(tx, app)?.Inputs : null;
 }

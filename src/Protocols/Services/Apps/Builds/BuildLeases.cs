@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -157,7 +156,7 @@ sealed class BuildLeases(TableTransaction tx)
             return new(build, source with { Flags = flags }, null)
             {
                 Compose = tx.Get<string>(BuildRows.ComposeKey(build)),
-                IsOpenByDefault = app is null ? build.IsByAdmin && tx.Level >= ChainLevel.Integrity
+                IsOpenByDefault = app is null ? build.IsByAdmin
                     : AppRows.Manifest(tx, app).Process?.IsOpenByDefault == true,
                 LiveInputs = BuildInputs.ToSkip(tx, build),
                 Listed = VariableList.Of(tx, build.App).Present(),

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -114,11 +113,8 @@ sealed class BuildQueue(TableTransaction tx)
         {
             if (build.Via == DeployCaller.Push)
                 throw new Refusal(Refusal.Denied, "a push cannot choose a pool; use `quil app move APP --pool POOL`");
-            tx.RequireLevel(HostRows.Level, AppPools.Feature);
             AppPools.Choose(tx, build.App, pool, build.IsByAdmin);
         }
-        if (BuildFlags.OutboundIn(build.Flags) is not null)
-            tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
     }
 
     /// <summary>An administrator's push repairs the last one, until a version of the app has started.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -7,7 +6,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The table service for <see cref="BuildCalls"/>.</summary>
 sealed class BuildService(TableTransaction tx, Input input)
 {
-    public const string Feature = "a build on a member";
     const int LatestMax = 20, DraftsMax = 100;
 
     static readonly TimeSpan WorkWait = TimeSpan.FromSeconds(20), LogWait = TimeSpan.FromSeconds(2);
@@ -22,37 +20,32 @@ sealed class BuildService(TableTransaction tx, Input input)
 
     BuildRow Held => BuildRows.RequireHeld(tx, _request.Claim!);
 
-    public JsonObject Run(string action)
+    public JsonObject Run(string action) => action switch
     {
-        if (action is not (nameof(BuildCalls.Describe) or nameof(BuildCalls.Latest) or nameof(BuildCalls.Links)))
-            tx.RequireLevel(ChainLevel.Longevity, Feature);
-        return action switch
-        {
-            nameof(BuildCalls.Describe) => Reply(Describe()),
-            nameof(BuildCalls.Latest) => Reply(Latest()),
-            nameof(BuildCalls.Links) => Reply(LinksOf(AppSource.Find(tx, App))),
-            nameof(BuildCalls.FindUnused) => Reply(new CacheList([.. _request.Caches!.Where(one => !IsUsed(one))])),
-            nameof(BuildCalls.Configure) => Reply(Configure()),
-            nameof(BuildCalls.RemovePreview) => Reply(RemovePreview()),
-            nameof(BuildCalls.Submit) => Reply(Submit()),
-            nameof(BuildCalls.Repeat) => Reply(_queue.Repeat(_request.Build!, approves: false)),
-            nameof(BuildCalls.Approve) => Reply(_queue.Repeat(_request.Build!, approves: true)),
-            nameof(BuildCalls.Cancel) => Reply(_leases.Cancel(Named)),
-            nameof(BuildCalls.Follow) => Reply(Follow(Named)),
-            nameof(BuildCalls.Watch) => Reply(Watch()),
-            nameof(BuildCalls.Claim)
-                => Reply(new BuildOffer(_leases.Claim(_request.Member!.Value, _request.Text!, _request.Problem))),
-            nameof(BuildCalls.Report) => Do(() => _leases.Renew(Held, _request)),
-            nameof(BuildCalls.Review) => Do(() => BuildRights.Review(tx, _request.Claim!, _request.Manifest!)),
-            nameof(BuildCalls.Finish) => Do(() => _leases.Finish(Held, _request)),
-            nameof(BuildCalls.Skip) => Do(() => _leases.Skip(Held)),
-            nameof(BuildCalls.Postpone) => Do(() => _leases.Postpone(Held, _request.Error!)),
-            nameof(BuildCalls.RequestPoll) => Do(() => RepositoryPoll.Request(tx, App)),
-            nameof(BuildCalls.ClaimPoll) => Reply(ClaimPoll()),
-            nameof(BuildCalls.EndPoll) => Do(() => RepositoryPolls.End(tx, _request)),
-            _ => throw Refusal.UnknownAction(action),
-        };
-    }
+        nameof(BuildCalls.Describe) => Reply(Describe()),
+        nameof(BuildCalls.Latest) => Reply(Latest()),
+        nameof(BuildCalls.Links) => Reply(LinksOf(AppSource.Find(tx, App))),
+        nameof(BuildCalls.FindUnused) => Reply(new CacheList([.. _request.Caches!.Where(one => !IsUsed(one))])),
+        nameof(BuildCalls.Configure) => Reply(Configure()),
+        nameof(BuildCalls.RemovePreview) => Reply(RemovePreview()),
+        nameof(BuildCalls.Submit) => Reply(Submit()),
+        nameof(BuildCalls.Repeat) => Reply(_queue.Repeat(_request.Build!, approves: false)),
+        nameof(BuildCalls.Approve) => Reply(_queue.Repeat(_request.Build!, approves: true)),
+        nameof(BuildCalls.Cancel) => Reply(_leases.Cancel(Named)),
+        nameof(BuildCalls.Follow) => Reply(Follow(Named)),
+        nameof(BuildCalls.Watch) => Reply(Watch()),
+        nameof(BuildCalls.Claim)
+            => Reply(new BuildOffer(_leases.Claim(_request.Member!.Value, _request.Text!, _request.Problem))),
+        nameof(BuildCalls.Report) => Do(() => _leases.Renew(Held, _request)),
+        nameof(BuildCalls.Review) => Do(() => BuildRights.Review(tx, _request.Claim!, _request.Manifest!)),
+        nameof(BuildCalls.Finish) => Do(() => _leases.Finish(Held, _request)),
+        nameof(BuildCalls.Skip) => Do(() => _leases.Skip(Held)),
+        nameof(BuildCalls.Postpone) => Do(() => _leases.Postpone(Held, _request.Error!)),
+        nameof(BuildCalls.RequestPoll) => Do(() => RepositoryPoll.Request(tx, App)),
+        nameof(BuildCalls.ClaimPoll) => Reply(ClaimPoll()),
+        nameof(BuildCalls.EndPoll) => Do(() => RepositoryPolls.End(tx, _request)),
+        _ => throw Refusal.UnknownAction(action),
+    };
 
     static JsonObject Reply<T>(T value) => BuildJson.Default.ToOutput(value);
 

@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -20,8 +19,6 @@ static class SourceEditor
         var startsBuild = isNew && change.Repository != "";
         var first = startsBuild || AppRows.Find(tx, app) is not null ? null : change.Flags?.Where(BuildFlags.IsAccess);
         Check(change, startsBuild, takesAccess: first is not null);
-        if (first?.Any() == true || BuildFlags.OutboundIn(change.Flags ?? []) is not null)
-            tx.RequireLevel(ChainLevel.Integrity, "choosing access before the first build");
         tx.RequireAdminSpace();
         if (change.EndsPreviews)
             PreviewRules.Of(tx, app).ForEach(one => AppCopies.RemovePreview(tx, one.App, "previews were switched off"));

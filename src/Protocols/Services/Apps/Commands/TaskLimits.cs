@@ -15,7 +15,6 @@ static class TaskLimits
     /// <summary>For an encoded task or result.</summary>
     public const int EncodedBytesMax = DataBytesMax + (4 << 20);
 
-    /// <summary>Version 0.5.0 takes only <see cref="AppLimits.CodeBytesMax"/>.</summary>
     public const int ModuleBytesMax = 128 << 20;
 
     public const int SharedFilesMax = 5_000, OutputFilesMax = 1_000, ArgumentBytesMax = 4 << 10;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -7,7 +6,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The table service behind <see cref="JobCalls"/>. Only nodes can reach it.</summary>
 sealed class JobService(TableTransaction tx, Input input)
 {
-    public const string Alarm = "app-job", CommandFeature = "the job of a WASI command";
+    public const string Alarm = "app-job";
 
     const int ActiveMax = 10;
 
@@ -80,7 +79,6 @@ sealed class JobService(TableTransaction tx, Input input)
         var (spec, store) = (start.Spec, new JobStore(tx, CommandSpec.Serial));
         if (store.Find(spec.Id) is { } started)
             return started;
-        tx.RequireLevel(ChainLevel.Resilience, CommandFeature);
         tx.RequireSpace();
         spec.Check();
         if (store.Active.Find(job => job.Spec.CollidesWith(spec)) is { Spec.Id: var other })

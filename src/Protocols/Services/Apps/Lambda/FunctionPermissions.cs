@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -42,7 +41,6 @@ sealed class FunctionPermissions(TableTransaction tx, AppRow app, FunctionArn fu
 
     public JsonObject Add(Input input)
     {
-        tx.RequireLevel(ChainLevel.Deployments, "a permission on a function");
         tx.RequireAdminSpace();
         new FunctionVersions(tx, app).Resolve(function.Qualifier);
         var id = input.Name("StatementId", 100, "-_.");

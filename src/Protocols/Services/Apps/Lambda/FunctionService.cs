@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -15,8 +14,6 @@ sealed class FunctionService(TableTransaction tx, Input input)
 
     /// <summary>Returns the permissions for a gateway to evaluate.</summary>
     public const string ExportPermissions = nameof(ExportPermissions);
-
-    public const string MappingTag = "a tag on an event source mapping";
 
     string? TaggedMapping => EventSourceMappings.TaggedIn(input, tx.Account);
 
@@ -85,8 +82,6 @@ sealed class FunctionService(TableTransaction tx, Input input)
 
     JsonObject SetTags(Dictionary<string, string> tags)
     {
-        if (TaggedMapping is not null)
-            tx.RequireLevel(ChainLevel.Deployments, MappingTag);
         tx.Put(TagsKey, new FunctionTagsRow(tags));
         return [];
     }

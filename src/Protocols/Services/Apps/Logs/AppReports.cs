@@ -34,12 +34,12 @@ sealed record AppLogQuery(string App)
         && (CallId ?? entry.CallId) == entry.CallId && IsOfService(entry.Text)
         && (Grep is null || entry.Lines("").Any(Shows));
 
-    /// <summary>An entry can have several lines, and a member of 0.5.0 ignores these filters.</summary>
+    /// <summary>Filters the lines of an entry, which can have several.</summary>
     public bool Shows(AppLogLine line)
         => !(line.Time > Until) && (Grep is null || line.Text.Contains(Grep, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether a line, such as <c>[web.1] ready</c>, passes the filter <see cref="Service"/>.</summary>
-    public bool IsOfService(string text)
+    bool IsOfService(string text)
     {
         if (Service is null)
             return true;
@@ -80,7 +80,7 @@ sealed record AppUsage(
     string App, long Serial, int Version, long Revision, int Running, IReadOnlyDictionary<string, long> Outcomes,
     long Fuel, double Seconds)
 {
-    /// <summary>Null unless it is a process app, and from a node of 0.4.0.</summary>
+    /// <summary>Null unless it is a process app.</summary>
     public IReadOnlyList<TcpPortStatus>? Tcp { get; init; }
 
     public long Calls => Outcomes.Values.Sum();

@@ -139,7 +139,7 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
 
     public bool IsDisabled { get; init; }
 
-    /// <summary>Whether a mapping asked for ReportBatchItemFailures; null for those of earlier releases.</summary>
+    /// <summary>Whether a mapping asked for ReportBatchItemFailures; null counts as true.</summary>
     public bool? ReportsItemFailures { get; init; }
 
     /// <summary>The URL path to which a process app's events are posted.</summary>

@@ -11,9 +11,6 @@ sealed record AppProcess
     /// </summary>
     public const string StackType = "stack";
 
-    /// <summary>Names <see cref="IsImageOfWorkers"/> in messages.</summary>
-    public const string ImageOfWorkers = "an image without a web process";
-
     public const int DefaultPort = 8080;
 
     /// <summary>The default and the highest <c>limits.memory</c> of an instance.</summary>
@@ -34,8 +31,7 @@ sealed record AppProcess
 
     public ImageConfig? Image { get; init; }
 
-    /// <summary>The name of that image. It is absent for an archive that 0.5.0 or an earlier release has deployed.
-    /// </summary>
+    /// <summary>The name of that image. It is absent for an archive in the plain layout.</summary>
     public string? ImageReference { get; init; }
 
     /// <summary>The runtimes of the build, each with only the system packages that the app uses.</summary>

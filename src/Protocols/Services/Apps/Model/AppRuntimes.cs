@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Consensus;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A runtime is one revision of the APIs that a guest sees. A version keeps the runtime with which its code
@@ -8,25 +6,16 @@ static class AppRuntimes
 {
     public const int First = 1, Latest = 2;
 
-    /// <summary>Below this level, some member may know only the first runtime.</summary>
-    public const int LatestLevel = ChainLevel.Safety;
-
-    /// <summary>Gives uploaded code the runtime that its settings name, or else the latest that all members have.
-    /// </summary>
-    public static AppManifest Select(AppManifest manifest, int level) => manifest with
+    /// <summary>Gives uploaded code the runtime that its settings name, or else the latest.</summary>
+    public static AppManifest Select(AppManifest manifest) => manifest with
     {
-        Runtime = !manifest.IsWasm || manifest.Runtime == First ? null
-            : manifest.Runtime ?? (level >= LatestLevel ? Latest : null),
+        Runtime = !manifest.IsWasm || manifest.Runtime == First ? null : manifest.Runtime ?? Latest,
     };
 
     /// <summary>What the deployer must know if the settings name no runtime.</summary>
     public static string? NoteOn(AppManifest selected, AppManifest? live)
-        => !selected.IsJavaScript ? null
-            : selected.HasFirstRuntime
-                ? "this version uses runtime 1, whose crypto.subtle ignores some parameters; "
-                    + $"for runtime {Latest}, run `quil upgrade finish` and deploy again"
-            : live is { IsJavaScript: true, HasFirstRuntime: true }
-                ? $"the app moved from runtime 1 to {Latest}, which changes some results of crypto.subtle; if it has "
-                    + "stored hashes or ciphertexts, read the upgrade guide, or set `runtime = 1` in app.conf"
+        => selected.IsJavaScript && live is { IsJavaScript: true, HasFirstRuntime: true }
+            ? $"the app moved from runtime 1 to {Latest}, which changes some results of crypto.subtle; if it has "
+                + "stored hashes or ciphertexts, read the upgrade guide, or set `runtime = 1` in app.conf"
             : null;
 }

@@ -164,15 +164,15 @@ sealed record StackService(string Name, string Reference)
     };
 }
 
-/// <summary>What a container's files may give it, as the registry has decided. Null, as 0.5.0 left it, means no new
-/// privileges, and that release's capabilities.</summary>
+/// <summary>What a container's files may give it, as the registry has decided. Null means no new privileges,
+/// and only the <see cref="ServiceRules.BasicCapabilities"/>.</summary>
 enum ContainerGrant
 {
     /// <summary>Set-id bits and file capabilities work as under Docker.</summary>
     Full,
 
     /// <summary>A deploy token chose the files. They give no new privileges, and cannot turn its user into root.
-    /// It has the capabilities of 0.5.0, whose <c>cap_drop</c> could not name the others.</summary>
+    /// It has only the basic capabilities, since a stored <c>cap_drop: ALL</c> may not name the others.</summary>
     Token,
 }
 

@@ -37,7 +37,7 @@ static class ImageStack
         };
     }
 
-    /// <summary>Gives an archive the layout of 0.5.0 if only its VOLUME needs a volume, and no member has one. That
+    /// <summary>Gives an archive the plain layout if only its VOLUME needs a volume, and no member has one. That
     /// layout needs neither FUSE nor subordinate ids.</summary>
     /// <param name="mayRun">Whether some member can run an app with these volumes.</param>
     public static async Task<AppManifest> ResolveAsync(
@@ -47,12 +47,12 @@ static class ImageStack
         var manifest = resolve(build);
         return build is { ArchiveName: not null, ImageReference: null } && manifest.Process!.HasVolumes
             && live?.HasVolumes != true
-            && resolve(build with { ArchiveName = null }) is { Process.HasVolumes: false } earlier
-            && !await mayRun(manifest.Process) ? earlier : manifest;
+            && resolve(build with { ArchiveName = null }) is { Process.HasVolumes: false } plain
+            && !await mayRun(manifest.Process) ? plain : manifest;
     }
 
-    /// <summary>Whether it runs an archive as 0.5.0 did: its user owns root's files, and no VOLUME is kept.</summary>
-    public static bool HasEarlierLayout(AppProcess? live) => live is { Image: not null, ImageReference: null };
+    /// <summary>Whether it runs an archive plainly: its user owns root's files, and no VOLUME is kept.</summary>
+    public static bool HasPlainLayout(AppProcess? live) => live is { Image: not null, ImageReference: null };
 
     static IReadOnlyList<string> DeclaredBy(ImageConfig? image) => VolumeFolders.Normalize(
         (image?.Volumes ?? []).Select(static path => $"/{path.TrimStart('/')}")

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The values of <c>--outbound</c>, which overrides app.conf until it is withdrawn.</summary>
 static class OutboundChoice
 {
-    public const string None = "none", Default = "default", Feature = "a choice of outbound access";
+    public const string None = "none", Default = "default";
 
     /// <summary>A variable of a build's sandbox, for its plan. See <see cref="AppProcess.IsOpenByDefault"/>.</summary>
     public const string OpenVariable = "QUIL_BUILD_IS_OPEN";

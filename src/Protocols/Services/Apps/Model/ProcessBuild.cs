@@ -13,7 +13,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
     /// <summary>The name of the process's image. With it, the app's needs decide how the image runs.</summary>
     public string? ImageReference { get; init; }
 
-    /// <summary>The same for an image from an archive, unless the app keeps the layout of 0.5.0.</summary>
+    /// <summary>The same for an image from an archive, unless the app keeps the plain layout.</summary>
     public string? ArchiveName { get; init; }
 
     /// <summary>Accepts changes after which a service may start without its data.</summary>
@@ -59,7 +59,7 @@ sealed record ProcessBuild(string Name, AppProcess Process)
         if (!Process.IsCompose)
         {
             var process = AddOns.Complete(manifest.Process!, manifest.Limits);
-            if ((ImageReference ?? (ImageStack.HasEarlierLayout(live?.Process) ? null : ArchiveName)) is { } name)
+            if ((ImageReference ?? (ImageStack.HasPlainLayout(live?.Process) ? null : ArchiveName)) is { } name)
                 process = ImageStack.Arrange(process, name, Process.Image, live?.Process);
             manifest = manifest with { Process = process };
         }

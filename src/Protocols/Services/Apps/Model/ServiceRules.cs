@@ -11,8 +11,8 @@ static class ServiceRules
     /// <summary>The folder of the volume that belongs to the node.</summary>
     public const string NodeFolder = ".quil";
 
-    /// <summary>What root had in a container of 0.5.0.</summary>
-    public static readonly IReadOnlyList<string> FirstCapabilities =
+    /// <summary>What root has in a container without <see cref="ContainerGrant.Full"/>.</summary>
+    public static readonly IReadOnlyList<string> BasicCapabilities =
     [
         "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP", "NET_BIND_SERVICE",
         "SYS_CHROOT",
@@ -20,7 +20,7 @@ static class ServiceRules
 
     /// <summary>What root has in a container: Docker's defaults.</summary>
     public static readonly IReadOnlyList<string> Capabilities
-        = [.. FirstCapabilities, "AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
+        = [.. BasicCapabilities, "AUDIT_WRITE", "MKNOD", "NET_RAW", "SETFCAP"];
 
     static readonly string[] Signals =
     [

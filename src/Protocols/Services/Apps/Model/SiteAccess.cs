@@ -11,8 +11,7 @@ static class SiteAccess
     public static string Of(bool? flag) => flag is { } isPublic ? isPublic ? Public : Private : Kept;
 
     /// <param name="live">Null if the app is new.</param>
-    /// <param name="records">Whether the network can store the choice.</param>
-    public static AppManifest Apply(string access, AppManifest? live, AppManifest next, bool records)
+    public static AppManifest Apply(string access, AppManifest? live, AppManifest next)
     {
         if (next is not { Main: null, Site: { } site } || access is not (Public or Private or Kept))
             throw Input.Wrong("access", $"{Public}, {Private} or {Kept}, and given only for a static site");
@@ -20,7 +19,7 @@ static class SiteAccess
         return next with
         {
             Http = next.Http with { IsPublic = flag ?? false },
-            Site = site with { PublicFlag = records ? flag : null },
+            Site = site with { PublicFlag = flag },
         };
     }
 }

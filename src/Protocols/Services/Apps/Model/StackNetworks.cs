@@ -11,7 +11,7 @@ sealed class StackNetworks(string project, AppProcess process)
     public static IReadOnlyList<string> Of(StackService service) => service.Networks ?? [Default];
 
     /// <summary>Whether one shared network would let a service reach more than its file allows.</summary>
-    public static bool Restricts(AppStack? stack)
+    static bool Restricts(AppStack? stack)
         => stack is not null && (Separates(stack) || stack.Services.Any(one => one.IsInternal == true));
 
     /// <summary>For an app that has not chosen its isolation, or whose networks or limits have no effect.</summary>
@@ -24,7 +24,7 @@ sealed class StackNetworks(string project, AppProcess process)
             yield return $"cpus and pids_limit are ignored; to honour them, {remedy}";
         if (process.IsStrict is null)
         {
-            yield return "the app keeps the isolation of 0.5.0: it cannot read its limits, files in memory do not "
+            yield return "the app has no strict isolation: it cannot read its limits, files in memory do not "
                 + $"count, and fewer system calls are filtered; {remedy}, or `off` to keep this";
         }
     }

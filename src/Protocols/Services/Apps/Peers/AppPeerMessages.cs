@@ -28,7 +28,7 @@ sealed record AppPeerMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LendReserve { get; init; }
 
-    /// <summary>A member of 0.5.0 refuses it.</summary>
+    /// <summary>Asks for the <see cref="Report"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GetReport { get; init; }
 

@@ -10,7 +10,7 @@ sealed class PlanMachines(TableTransaction tx, long serial, Bytes32? lost)
 
     MemberReach Members => field ??= FindMembers();
 
-    /// <summary>Members have no index of standbys, since a leader of an earlier release would not keep it.</summary>
+    /// <summary>The table has no index of the standbys on members.</summary>
     ILookup<Bytes32?, ProcessPlan> ByStandby
         => field ??= MemberLeases.Plans(tx, except: serial).ToLookup(static plan => plan.Standby?.Member);
 

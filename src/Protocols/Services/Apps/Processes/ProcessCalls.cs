@@ -8,6 +8,9 @@ static class ProcessCalls
 {
     public const string Service = "app-processes";
 
+    /// <summary>It does nothing, but a member of the previous level deploys no volume unless it succeeds.</summary>
+    public const string CheckVolumes = nameof(CheckVolumes);
+
     /// <summary>The error code for a call of an instance that is no longer wanted.</summary>
     public const string Outdated = "Outdated";
 
@@ -56,10 +59,6 @@ static class ProcessCalls
     /// <param name="status">Ready once its copy has caught up, or declined.</param>
     public static Call ReportStandby(string app, Bytes32 member, string node, InstanceStatus status)
         => Of(nameof(ReportStandby), new(app) { Member = member, Node = node, Status = status });
-
-    /// <summary>Is refused unless all members know volumes. An earlier leader would drop them from a manifest.
-    /// </summary>
-    public static Call CheckVolumes() => Of(nameof(CheckVolumes), new("")).Idempotent();
 
     /// <summary>The response is the deployed app with the version and secrets of this instance.</summary>
     public static Call GetApp(ProcessRequest instance) => Of(nameof(GetApp), instance);

@@ -7,8 +7,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The limits of process apps, and who may deploy them.</summary>
 static class ProcessRules
 {
-    public const int Level = ChainLevel.Safety;
-
     public const int InstancesPerNodeMax = 64, InstancesPerAppMax = 64, OneOffsMax = 8, WaitingRequestsMax = 1_024;
 
     /// <summary>A running instance is restarted after this many failed health checks in a row.</summary>
@@ -40,7 +38,6 @@ static class ProcessRules
     /// <summary>Processes share the node's kernel, so only an administrator may choose their code.</summary>
     public static void RequireMayDeploy(TableTransaction tx)
     {
-        tx.RequireLevel(Level, "code that runs as a process");
         // The star alone would also match a statement with NotAction.
         if (tx.User != Call.Root && !(Allows("*") && Allows("iam:PutUserPolicy")))
         {

@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>What the versions of an app keep in its volume, and what a rollout does to that.</summary>
@@ -10,13 +7,6 @@ static class VolumeRules
 
     /// <summary>The app's database, relative to the volume's root.</summary>
     public const string DatabaseFile = "data/app.db";
-
-    public static bool IsUsedBy(AppManifest manifest)
-        => manifest.Process?.Volumes is not null || manifest.Limits.VolumeBytes is not null;
-
-    public static void RequireLevel(TableTransaction tx) => tx.RequireLevel(ChainLevel.Resilience, "a volume");
-
-    public static Refusal LevelTooLow() => TableTransaction.LevelTooLow(ChainLevel.Resilience, "a volume");
 
     public static long LimitOf(AppManifest manifest) => manifest.Limits.VolumeBytes ?? VolumeState.DefaultBytesMax;
 

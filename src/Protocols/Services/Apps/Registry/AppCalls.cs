@@ -90,9 +90,9 @@ static class AppCalls
     public static Call Remove(string name, bool withData, Signer? user = null)
         => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData }, user);
 
-    public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(Open(answer));
+    public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(answer.Open());
 
-    public static DeployedApp ReadApp(Answer answer) => AppFeed.ReadApp(Open(answer));
+    public static DeployedApp ReadApp(Answer answer) => AppFeed.ReadApp(answer.Open());
 
     public static AppSummaryPage ReadPage(Answer answer) => Read<AppSummaryPage>(answer);
 
@@ -103,15 +103,10 @@ static class AppCalls
     public static void ReadCheck(Answer answer)
     {
         if (answer.Code != CheckPassed)
-            Open(answer);
+            answer.Open();
     }
 
-    public static T Read<T>(Answer answer) => RegistryJson.From<T>(Open(answer));
-
-    /// <summary>Like <see cref="Answer.Open"/>, but explains the response of a leader that predates apps.</summary>
-    public static JsonObject Open(Answer answer) => answer.Code != Refusal.NoAction ? answer.Open()
-        : throw new Refusal(Refusal.Unavailable,
-            "the member that leads the service table runs a release without apps; upgrade all members");
+    public static T Read<T>(Answer answer) => RegistryJson.From<T>(answer.Open());
 
     static Call Of(string action, JsonObject input, Signer? user = null)
         => Call.Of(Service, action, input.Tidy()) with

@@ -63,7 +63,7 @@ static class AppFeed
         TableTransaction tx, AppRow app, int number, Dictionary<string, string>? secrets = null)
     {
         var version = AppRows.Version(tx, app.Serial, number);
-        // A leader of an earlier release lets IAM delete the user. One such app must not stop the whole feed.
+        // A stored table may lack the user. One such app must not stop the whole feed.
         var name = AppNames.User(app.Name);
         var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
         var manifest = JsonNode.Parse(tx.Rows[AppRows.WholeManifestKey(tx, version.ManifestId)])!;

@@ -15,9 +15,6 @@ sealed record PoolFit(
 /// administrator chooses it. Null stands for the members.</summary>
 static class AppPools
 {
-    /// <summary>Names a pool in the messages of levels.</summary>
-    public const string Feature = "a pool";
-
     /// <summary>The pool of an app's next version, unless an administrator chooses another.</summary>
     public static string? Of(TableTransaction tx, string name)
         => (AppRows.Find(tx, name) ?? ParentOf(tx, name))?.Pool;
@@ -42,10 +39,7 @@ static class AppPools
         }
         if (isNew || pool != current)
             PoolHolds.Require(tx, name, pool);
-        if (pool is null)
-            return null;
-        tx.RequireLevel(HostRows.Level, Feature);
-        return HostRows.InPool(tx, pool) is [] ? throw NoHost(tx, pool) : pool;
+        return pool is not null && HostRows.InPool(tx, pool) is [] ? throw NoHost(tx, pool) : pool;
     }
 
     /// <summary>A copy that is made now would stay behind in the origin's present pool.</summary>

@@ -105,25 +105,11 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (input.Text("OnlyApp") is null)
             BuildChoices.OnLocalDeploy(tx, manifest);
         manifest = WithGrants(old, manifest, input.Text("OnlyApp") is not null && build?.IsByAdmin != true);
-        if (VolumeRules.IsUsedBy(manifest))
-            VolumeRules.RequireLevel(tx);
-        if (StackRules.NewFeatureOf(manifest) is { } feature)
-            tx.RequireLevel(ChainLevel.Resilience, feature);
-        if (EarlierLimits.ExceededBy(manifest) is { } excess)
-            tx.RequireLevel(ChainLevel.Longevity, excess);
-        if (manifest.Http.Targets is not null)
-            tx.RequireLevel(ChainLevel.Longevity, "http.services");
-        if (manifest.OutboundFlag is not null)
-            tx.RequireLevel(ChainLevel.Integrity, OutboundChoice.Feature);
-        if (manifest.Process is { IsImageOfWorkers: true })
-            tx.RequireLevel(ChainLevel.Integrity, AppProcess.ImageOfWorkers);
         if (ProcessRules.NewSettingOf(manifest) is { } setting)
             tx.RequireLevel(ChainLevel.Defaults, setting);
-        // An earlier leader would return to the values of the build.
+        // A leader of the previous level would return to the values of the build.
         if (tx.Level < ChainLevel.Defaults && manifest.Process is { Stack: { References: not null } stack } process)
             manifest = manifest with { Process = process with { Stack = stack with { References = null } } };
-        if (!manifest.HasFirstRuntime)
-            tx.RequireLevel(AppRuntimes.LatestLevel, $"runtime {manifest.Runtime}");
         if (options.MustBeNew && old is not null)
             throw new Refusal(AppCalls.AppExists, $"the app '{old.Name}' exists");
         if (options.ExpectedRevision is { } expected)
@@ -141,7 +127,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var notes = AppCopies.NotesOn(tx, app);
         if (build is null)
             notes = [.. notes, .. VariableList.Of(tx, app.Name).NotesOnLocalDeploy(manifest)];
-        if (options.IsBranch && tx.Level >= ChainLevel.Longevity)
+        if (options.IsBranch)
             (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
         if (notes is [] && !options.IsBranch)
         {
@@ -171,7 +157,6 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     AppUpdate ChangeAccess(AppRow app)
     {
-        tx.RequireLevel(ChainLevel.Integrity, "this change");
         var change = RegistryJson.From<AccessChange>(input.Object("Change"));
         AppCopies.RequireOwnAccess(tx, app, change);
         var manifest = change.ApplyTo(AppRows.WholeManifest(tx, app));
@@ -209,8 +194,6 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         if (manifest.Process is not { } process)
             return manifest;
-        if (process.IsStrict == true && StackNetworks.Restricts(process.Stack))
-            tx.RequireLevel(ChainLevel.Longevity, "separating networks, which `strict-isolation = off` declines,");
         // A preview begins with what the same commit would get in its app.
         old ??= AppSource.Find(tx, manifest.Name)?.Preview is { } mark ? AppRows.Find(tx, mark.Parent) : null;
         var live = old is null ? null : AppRows.WholeManifest(tx, old).Process;
@@ -252,7 +235,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var (version, manifest) = (AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
         AppCopies.RequireConfined(tx, manifest);
         var (live, isCopy) = (AppRows.Manifest(tx, app), AppRows.Version(tx, app.Serial, app.Version).CopyOf > 0);
-        var kept = tx.Level < ChainLevel.Integrity ? null : AccessChange.ForRollback(live, isCopy, manifest);
+        var kept = AccessChange.ForRollback(live, isCopy, manifest);
         var update = kept is null
             ? new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null, app.Pool)
             : ActivateCopy(app, version, kept.ApplyTo(AppRows.WholeManifest(tx, app with { Version = number })),
@@ -284,7 +267,6 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     JsonObject Edit(Func<AppRow, AppRow> change)
     {
-        tx.RequireLevel(ChainLevel.Longevity, "this setting");
         var app = AppFeed.Save(tx, change(App(UpdateSettings)));
         return RegistryJson.ToNode(new AppUpdate(app, AppRows.Manifest(tx, app), []));
     }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
@@ -43,7 +42,6 @@ sealed class DrainService(TableTransaction tx, Input input)
 
     List<AppMove> Begin()
     {
-        tx.RequireLevel(ChainLevel.Resilience, "a drain");
         tx.Put(Key, tx.NextNumber());
         if (Pool is not null)
             HostedApps.Review(tx, Member);
@@ -80,8 +78,7 @@ sealed class DrainService(TableTransaction tx, Input input)
     AppMove? Rebalance()
     {
         var machines = Machines;
-        // During an upgrade from 0.5.0, a move would copy a whole volume.
-        if (IsDrained || !machines.Reachable.Contains(Member) || tx.Level < ChainLevel.Longevity)
+        if (IsDrained || !machines.Reachable.Contains(Member))
             return null;
         var rebalancing = new Rebalancing(tx, Member, machines);
         var current = _request.Earlier switch

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
@@ -61,7 +60,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
         nameof(ProcessCalls.Renew) => Renew(),
         nameof(ProcessCalls.Report) => Report(Caller, _request.Status!),
         nameof(ProcessCalls.ReportStandby) => ReportStandby(_request.Status!),
-        nameof(ProcessCalls.CheckVolumes) => CheckVolumes(),
+        ProcessCalls.CheckVolumes => [],
         nameof(ProcessCalls.GetApp) => GetApp(Caller),
         nameof(ProcessCalls.Launch) => ProcessJson.Default.ToOutput(Launch(Caller)),
         nameof(ProcessCalls.Switch) => Switch(Caller),
@@ -107,8 +106,6 @@ sealed class ProcessService(TableTransaction tx, Input input)
     AppUpdate Scale(ProcessPlan scaled)
     {
         Rollouts.RequireSettled();
-        if (scaled.DisabledServices is not null)
-            tx.RequireLevel(ChainLevel.Longevity, "disabling a service");
         Commit(scaled);
         return new(App, AppRows.Manifest(tx, App), [.. Plan.Instances.Where(one => one.Member is null)
             .Select(one => $"{one.Name} has no member yet; see `quil app ps {App.Name}`")]);
@@ -137,8 +134,6 @@ sealed class ProcessService(TableTransaction tx, Input input)
     {
         RequireEnabled();
         Rollouts.RequireSettled();
-        if (Plan.Live is null)
-            tx.RequireLevel(ChainLevel.Longevity, "a command in an app that has never started");
         // Before the first start, no instance has the data open, so the command opens it.
         var generation = Plan.Live ?? Rollouts.NewGeneration(tx.NextNumber(), App.Version, RequireProcess());
         var isExclusive = _request.IsExclusive || Plan.Live is null;
@@ -202,12 +197,6 @@ sealed class ProcessService(TableTransaction tx, Input input)
         var decline = new Decline(standby.Member, _request.Node!, live.Id, status.Error!,
             tx.Now + StandbyRules.DeclineMs, IsLastResort: true);
         return Commit(Plan with { Declines = Plan.Declines.Add(decline) });
-    }
-
-    JsonObject CheckVolumes()
-    {
-        VolumeRules.RequireLevel(tx);
-        return [];
     }
 
     JsonObject GetApp(AppInstance instance) => instance.Goal == InstanceGoal.Stop ? throw ProcessCalls.PlanChanged()

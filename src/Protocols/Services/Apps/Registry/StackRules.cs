@@ -17,11 +17,6 @@ static class StackRules
 
     static readonly TimeSpan HealthTimeMax = TimeSpan.FromDays(7);
 
-    /// <returns>The feature of the manifest that 0.4.0 would drop; null if it has none.</returns>
-    public static string? NewFeatureOf(AppManifest manifest) => manifest.Process?.Stack is not null ? "a stack"
-        : manifest.Process?.Tcp is not null ? "a TCP port"
-        : manifest.Triggers.Any(one => one.Command is not null) ? "a scheduled command" : null;
-
     public static void Check(AppManifest manifest, AppProcess process)
     {
         if (process.Stack is { } stack)

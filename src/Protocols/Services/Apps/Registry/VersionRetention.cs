@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -75,7 +74,7 @@ static class VersionRetention
     /// <param name="versions">The newest comes first.</param>
     static IEnumerable<AppVersionRow> Recent(TableTransaction tx, AppRow app, List<AppVersionRow> versions)
     {
-        if (tx.Level < ChainLevel.Longevity || versions.Find(one => one.Number == app.Version) is not { } live
+        if (versions.Find(one => one.Number == app.Version) is not { } live
             || AppRows.Manifest(tx, app) is not { Process: not null } manifest)
             return versions.Take(RecentCount);
         var counted = manifest.Files().Select(static file => file.Sha256).ToHashSet();

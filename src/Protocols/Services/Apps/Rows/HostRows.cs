@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 
@@ -16,7 +15,7 @@ sealed record HostRow(Bytes32 Key, int Number, string Pool, long Joined)
 static class HostRows
 {
     public const string Prefix = "host/", Invitations = Prefix + "invitation/";
-    public const int Level = ChainLevel.Integrity, HostsMax = 200;
+    public const int HostsMax = 200;
 
     const string Current = Prefix + "key/", Removed = Prefix + "removed/", Pools = Prefix + "pool/";
     const string NumberKey = Prefix + "number";

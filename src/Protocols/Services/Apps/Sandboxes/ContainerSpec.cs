@@ -43,7 +43,7 @@ sealed record ContainerSpec
 
     public static ContainerSpec For(ContainerGrant? grant, StackService? service = null) => new()
     {
-        Capabilities = [.. (grant == ContainerGrant.Full ? ServiceRules.Capabilities : ServiceRules.FirstCapabilities)
+        Capabilities = [.. (grant == ContainerGrant.Full ? ServiceRules.Capabilities : ServiceRules.BasicCapabilities)
             .Except(service?.DroppedCapabilities ?? [])],
         AllowsNewPrivileges = grant == ContainerGrant.Full && service?.NoNewPrivileges != true,
         TrustsUserNames = grant != ContainerGrant.Token,

@@ -19,7 +19,7 @@ sealed record AppSource(string App, string Seed)
     public string? Path { get; init; }
 
     /// <summary>The values that only builds get, in place of a developer's shell and .env. They come from an uploaded
-    /// .env or from 0.6.0; all others are in the <see cref="VariableList"/>.</summary>
+    /// .env or a <see cref="SourceChange"/>; all others are in the <see cref="VariableList"/>.</summary>
     public IReadOnlyDictionary<string, string> Variables { get => field ?? new Dictionary<string, string>(); init; }
 
     /// <summary><c>USER:PASSWORD</c>, by registry.</summary>

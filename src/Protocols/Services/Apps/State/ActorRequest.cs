@@ -61,9 +61,8 @@ sealed record ActorReply(
 
     public static ActorReply InDoubt(string reason) => new(ActorOutcome.InDoubt, null, OutcomeUnknown, reason);
 
-    /// <summary>Interprets an error of the service table. A leader of an older release does not know the call.
-    /// </summary>
-    public static ActorReply Of(Answer refused) => refused.Code is Refusal.Unavailable or Refusal.NoAction
+    /// <summary>Interprets an error of the service table.</summary>
+    public static ActorReply Of(Answer refused) => refused.Code == Refusal.Unavailable
         ? Retry(refused.Message) : Failed(refused.Code, refused.Message);
 
     /// <summary>Interprets the end of a method.</summary>

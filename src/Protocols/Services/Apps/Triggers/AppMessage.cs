@@ -14,7 +14,7 @@ sealed record SqsDelivery(string Handle, long FirstReceived, string? SequenceNum
 /// <param name="Attempts">Including this one.</param>
 sealed record AppMessage(MessageRef Ref, string Id, string? Group, long Sent, int Attempts, Content Content)
 {
-    /// <summary>Null for an event, or from a leader of an earlier release.</summary>
+    /// <summary>Null for an event.</summary>
     public SqsDelivery? Sqs { get; init; }
 
     internal string Body => Content.Body;

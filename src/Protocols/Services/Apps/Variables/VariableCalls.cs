@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -30,8 +29,6 @@ static class VariableCalls
     public static JsonObject Run(TableTransaction tx, Input input, string action)
     {
         var request = VariableJson.Default.Decode<VariableRequest>(input);
-        if (action != nameof(NextSecrets))
-            tx.RequireLevel(ChainLevel.Integrity, VariableEditor.Feature);
         return action switch
         {
             _ when tx.User != Call.Root => throw Refusal.UnknownAction(action),

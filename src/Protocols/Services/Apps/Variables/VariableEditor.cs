@@ -3,12 +3,10 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Checks and applies an administrator's changes of a <see cref="VariableList"/>. A value that 0.6.0 stored,
-/// for builds or as a secret, stays as it is until a change names it.</summary>
+/// <summary>Checks and applies an administrator's changes of a <see cref="VariableList"/>. A value outside the
+/// list, which only builds or only the app get, stays as it is until a change names it.</summary>
 sealed class VariableEditor(TableTransaction tx, string name)
 {
-    public const string Feature = "the list of an app's variables";
-
     readonly AppRow? _app = AppRows.Find(tx, name);
     readonly VariableList _list = VariableList.Of(tx, name);
 

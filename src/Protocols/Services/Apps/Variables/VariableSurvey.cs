@@ -69,10 +69,10 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
 
     VariableView ViewOf(string variable, ListedVariable? entry, string? secret)
     {
-        var earlier = _source.Variables.GetValueOrDefault(variable);
+        var forBuilds = _source.Variables.GetValueOrDefault(variable);
         var isListed = entry?.Value is not null;
         var isLeaving = entry is { Value: null, IsPending: true };
-        var kind = (isListed, earlier, isLeaving ? null : secret) switch
+        var kind = (isListed, forBuilds, isLeaving ? null : secret) switch
         {
             (true, null, var running) when entry!.IsPending || running == entry.Value => Listed,
             (true, _, null) when !entry!.IsPending => BuildOnly,
@@ -81,13 +81,13 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             (false, null, not null) => AppOnly,
             _ => Separate,
         };
-        return new(variable, kind, kind != BuildOnly, earlier is not null || (isListed && entry!.IsForBuilds))
+        return new(variable, kind, kind != BuildOnly, forBuilds is not null || (isListed && entry!.IsForBuilds))
         {
             IsPending = entry?.IsPending == true,
             NeedsBuild = entry is not null && NeedsBuild(variable, entry),
             IsRemoved = kind == Listed && !isListed ? true : null,
             OverriddenBy = IsPlatformsOwn(variable) ? "the platform" : isListed ? null
-                : OverrideOf(variable, earlier, secret),
+                : OverrideOf(variable, forBuilds, secret),
         };
     }
 
