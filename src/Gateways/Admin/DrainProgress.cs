@@ -29,7 +29,7 @@ sealed class DrainProgress(AdminContext context, HttpContext http)
         }
     }
 
-    /// <summary>A refusal, as by a leader of 0.5.0, ends the stream before a line without moves.</summary>
+    /// <summary>A refusal ends the stream before a line without moves.</summary>
     public async IAsyncEnumerable<DrainView> RebalanceAsync(string name, Bytes32 key)
     {
         var request = new DrainRequest(key, [], []) { Tried = await new FileGuard(context, http).FindImmovableAsync() };
