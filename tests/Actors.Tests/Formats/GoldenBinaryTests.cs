@@ -40,7 +40,7 @@ public sealed class GoldenBinaryTests
             [new(default, default, 0, 0, 0) { Challenge = new(6, default, default, default, true) }], [])
         { Validator = new(default, default, []) { Pay = new() { ForVotes = new(0, 5) } } }, MarketTerms.Devnet)),
         ("logs.sample", new AppSample(1, 2, 3, 4, 5, 6, 7, 8).Encode()),
-        ("app.object-list", Protocols.Services.Apps.ObjectList.Encode([new("db/a", 2, false), new("db/b", 3, true)])),
+        ("app.object-list", CompressedList.Encode([new("db/a", 2, false), new("db/b", 3, true)])),
         ("app.object-list/2", Protocols.Services.Apps.ObjectList.EncodePlain([new("db/a", 2, true)])),
         ("catalog.amendment", new AmendmentIntent(Bytes32.Zero, Bytes32.Zero, 1, 2, default) { IsProvisional = true }),
         ("catalog.checkpoint", new TrustedCheckpoint(default, new(8, default), new(2), [Bytes32.Zero])
@@ -101,7 +101,7 @@ public sealed class GoldenBinaryTests
         book.Bind(Hashes.Sha256([5]), owner);
         book.Add(OrderGoal.Pay(Hashes.Sha256([6]), 7), new(8)).SignBy = new(9);
         book.Add(OrderGoal.Submit(new(new Split(Hashes.Sha256([10]), [11, 12]))), new(13));
-        var funds = new Funds(owner, [Coin.Of(default, 14, 1_000_000, owner, 15)], new(160_000, 0)) { CanPay = true };
+        var funds = new Funds(owner, [Coin.Of(default, 14, 1_000_000, owner, 15)], new(160_000, 0));
         book.Advance(new(18, 17, 16, funds, new Dictionary<Bytes32, Outcome>()),
             static request => request.Signed(new byte[32]), new(8));
         return book;
