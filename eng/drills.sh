@@ -13,6 +13,9 @@ cd "$(dirname "$0")/.."
 
 last_release=fedc4802
 old_checkout=$PWD/artifacts/release-$last_release
+# 0.6.0 can log a write into a damaged block with a wrong checksum, which the rescue needs.
+faulty_release=5682cf52
+faulty=$PWD/artifacts/release-$faulty_release/quil
 precompiled=$PWD/artifacts/drills-build
 export QUIL=${QUIL:-$precompiled/quil}
 old=${OLD:-$old_checkout/quil} logs=${LOGS:-artifacts/drills}
@@ -67,7 +70,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" volume-weeks volumes,backup eng/databases/volume_weeks.py --size "$(size 128 4096)" --files "$(size 4000 100000)"
   "$1" volume-upgrade volumes,upgrades unshare --mount eng/databases/volume_upgrade.py "$old"
   "$1" volume-integrity volumes unshare --mount eng/databases/integrity.py --size "$(size 96 512)"
-  "$1" volume-rescue volumes,upgrades,backup eng/databases/rescue.py "$old"
+  "$1" volume-rescue volumes,upgrades,backup eng/databases/rescue.py "$faulty"
   "$1" volume-guards volumes eng/databases/guards.py
   "$1" host-guards hosts eng/hosts/rights.py
   "$1" scale s3 eng/scale/drill.py --objects "$(size 20000 1000000)"
@@ -110,13 +113,19 @@ build_new() { # The copy is kept until the build changes, and a build during the
   echo "$sum" >"$precompiled/.source"
 }
 
-build_old() { [ -n "${OLD:-}" ] || eng/earlier-release.sh $last_release "$old_checkout"; }
+build_old() { # the words of a command
+  if is_among "$faulty" "$@"; then
+    eng/earlier-release.sh $faulty_release "${faulty%/quil}"
+  elif is_among "$old" "$@" && [ -z "${OLD:-}" ]; then
+    eng/earlier-release.sh $last_release "$old_checkout"
+  fi
+}
 
 run() { # name, subjects, command...
   ! has_passed "$1" || return 0
   local log=$logs/$1.log started=$SECONDS outcome='passed in'
   printf '%-20s ' "$1"
-  { { ! is_among "$old" "$@" || build_old; } && "${@:3}"; } >"$log" 2>&1 </dev/null || outcome='FAILED after'
+  { build_old "$@" && "${@:3}"; } >"$log" 2>&1 </dev/null || outcome='FAILED after'
   echo "$outcome $((SECONDS - started)) s at $commit" | tee "$(result_of "$1")"
   has_passed "$1" || { echo "  $log ends with:"; tail -n 8 "$log" | sed 's/^/    /'; }
 }

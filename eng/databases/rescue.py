@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""rescue.py OLD: the last release builds a write on a flipped bit, so that no replay reaches its checksum. This build
+"""rescue.py OLD: release 0.6.0 builds a write on a flipped bit, so that no replay reaches its checksum. This build
 must rescue the volume with all acknowledged files: in place, again after an undo, and from both kinds of backup.
 The variables are those of network.py."""
 import json
@@ -72,7 +72,7 @@ def rescue_backup(files: KnownFiles, arguments: list[object]) -> None:
 
 
 def main() -> None:
-    require(OLD, "name the last release's executable")
+    require(OLD, "name the executable of 0.6.0")
     QUIL[:] = OLD
     with members(1) as home:
         files = KnownFiles(home, APP)

@@ -77,24 +77,3 @@ sealed class CompressedCodec<T>(string manifest, CanonicalRead<T>? read = null) 
         return BrotliDecoder.TryDecompress(bytes[LengthBytes..], plain, out var written) && written == length;
     }
 }
-
-/// <summary>A read-only codec for events written by an earlier version.</summary>
-sealed class LegacyEventCodec<T>(string manifest, CanonicalRead<T> read) : IEventCodec where T : class, ICanonical<T>
-{
-    public int Identifier => CanonicalCodec<T>.CanonicalBinary;
-
-    public string Manifest => manifest;
-
-    public bool Handles(object payload) => false;
-
-    public byte[] Encode(object payload) => throw new NotSupportedException($"'{manifest}' is not written any more");
-
-    public object Decode(ReadOnlySpan<byte> bytes)
-    {
-        var reader = new CanonicalReader(bytes);
-        var record = read(ref reader);
-        return reader.Complete
-            ? record
-            : throw new InvalidDataException($"cannot decode an event with manifest '{manifest}'");
-    }
-}

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Client;
 
 /// <summary>The last position of an event log, and the two ways to advance it. A transaction compares and sets it.
-/// Without transactions, and in older clients, a writer takes a lock: it inserts a statement (a "turn") and then reads.
+/// Without transactions, a writer takes a lock: it inserts a statement (a "turn") and then reads.
 /// Queries see all acknowledged writes, so of two competing writers at least one sees the other and backs off.
 /// </summary>
 /// <param name="log">The subject of these statements.</param>

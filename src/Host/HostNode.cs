@@ -94,7 +94,7 @@ sealed class HostNode : IAsyncDisposable
     ActorSystem Start(HostState state, NodeIdentity identity)
     {
         _machine = new(_settings, new(identity.Seed.Span), _settings.Encryption.IsOn ?? true, _outbound,
-            static () => long.MaxValue, () => _runtime?.Level ?? 0, _log.Warning);
+            static () => long.MaxValue, _log.Warning);
         _machine.WarnAtEarlyExit(_log.Warning);
         _cleanups.Push(_machine.DisposeAsync);
         var transport = Node.Transport(_settings, identity);

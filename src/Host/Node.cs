@@ -18,6 +18,7 @@ using QuilActors.Host.Apps;
 using QuilActors.Host.BackupTargets;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Joining;
+using QuilActors.Host.Migrations;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -130,14 +131,14 @@ sealed class Node : IAsyncDisposable
         var vdf = VdfSetup.Arithmetics(settings.Vdf);
         VdfSetup.Require(settings.Vdf, genesis.Profile);
 
+        // Locks out the programs that cannot read what the services write from here on.
+        await store.Actors.Database.RequireLevel(ChainLevel.Floor);
+
         var transport = Transport(settings, identity);
         _cleanups.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
         if (store.Actors.Database!.Appender is { } appender && !await disk.RecoverAsync(appender.Blobs))
             output.Info("cannot restore the newest blocks from the journal; free or repair the disk, and restart");
-        // Only the leading machine of a cluster learns the level, so their disks keep the earlier formats.
-        var ownDisk = cluster is null ? disk : null;
-        ownDisk?.OnLevel(genesis.Level);
         if (!DataFolder.TryRestrict(settings.Node.Data))
             output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
@@ -178,11 +179,7 @@ sealed class Node : IAsyncDisposable
             StateMarker = marker,
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
-            RequireLevel = async level =>
-            {
-                await store.Actors.Database!.RequireLevel(level);
-                ownDisk?.OnLevel(level);
-            },
+            RequireLevel = store.Actors.Database.RequireLevel,
             ClusterKey = keys.Current.KeyOf(0),
             Keys = keys,
             RootAccessKey = () => credentials.RootKey.ToJson(),
@@ -204,8 +201,7 @@ sealed class Node : IAsyncDisposable
             SharedFiles = new SharedFiles(settings.Node, genesis, home, keys, credentials),
             Keep = settings.Journal.Keep,
             SlowsWhenIdle = SlowsWhenIdle(settings, genesis.Profile),
-            Vault = await ChatStreams.HideAsync(
-                await OpenVaultAsync(settings, identity, store), store.Actors.Database, genesis.Level, output.Info),
+            Vault = await OpenVaultAsync(settings, identity, store, output.Info),
             Comms = settings.Comms,
             Mix = settings.Mix with { Metrics = new MixMetrics(mixMeter) },
             RandomBytes = RandomNumberGenerator.GetBytes,
@@ -237,8 +233,6 @@ sealed class Node : IAsyncDisposable
         {
             _system = system.Inspected();
             system.LogTo(new LogFeed(output, feed));
-            foreach (var unused in settings.Warnings)
-                system.Log.Warning("{0}", unused);
             if (vdf.Faulty)
                 system.Log.Error("{0}", vdf.Note);
             // Measuring delays the start, and any machine is fast enough for a development network.
@@ -308,12 +302,15 @@ sealed class Node : IAsyncDisposable
         }
     }
 
-    static async Task<Vault> OpenVaultAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)
+    static async Task<Vault> OpenVaultAsync(
+        NodeSettings settings, NodeIdentity identity, StoreSetup store, Action<string> say)
     {
         await RequiredKeys.CheckKeySlotsAsync(store.KeySlots, store.Actors.Database!.Journal, settings.Node.Data);
         var key = await Keystore.OpenAsync(store.KeySlots, identity.Seed, settings.PassphraseFile);
         File.Delete(Path.Combine(settings.Node.Data, RequiredKeys.ResetFile));
-        return new Vault(store.KeySlots, key, RandomNumberGenerator.GetBytes);
+        var vault = new Vault(store.KeySlots, key, RandomNumberGenerator.GetBytes);
+        await ChatStreams.HideAsync(vault, store.Actors.Database, say);
+        return vault;
     }
 
     HolderPorts OwnPieces(NodeSettings settings)
@@ -327,6 +324,7 @@ sealed class Node : IAsyncDisposable
     {
         var folder = DataFolder.OpenBlobs(data);
         Own(folder);
+        folder.UseSegments();
         return folder;
     }
 

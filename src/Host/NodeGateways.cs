@@ -60,7 +60,7 @@ sealed class NodeGateways(
         node.Services.Audit = actors.Audit;
         actors.Audit?.FlushOnShutdown();
         actors.Logs?.FlushOnShutdown();
-        var platform = apps.Connect(node, transport, LevelStatus.Of(system));
+        var platform = apps.Connect(node, transport);
         onStop(platform.DisposeAsync);
         platform.Sweeper = KeptWorker.Start(
             system, AppFileSweeper.Props(node.Services.AskAsync, () => platform.Files), AppFileSweeper.Name);

@@ -7,6 +7,7 @@ using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -140,6 +141,8 @@ sealed class StoppedJournal : IJournalAccess
         }
         try
         {
+            // The records may have any format that this program writes.
+            await _database!.RequireLevel(ChainLevel.Floor);
             var imported = await _journalAdmin.ImportAsync(records);
             if (_database is SqliteFile file)
                 await RequiredKeys.AllowImportedJournalAsync(file.Journal, Path.GetDirectoryName(file.Name)!);

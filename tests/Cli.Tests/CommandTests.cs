@@ -73,8 +73,6 @@ public sealed class CommandTests
     [InlineData("mine { a = 1 }", 0, "not read: 'mine' in FILE:1:1; settings belong under quil\n")]
     [InlineData("p2p { peers-max = 64 }", 2, "FILE:1:1  p2p  is not read: it belongs under quil: quil.p2p\n")]
     [InlineData("QUIL { P2P { Peers-Max = 64 } }", 2, "FILE:1:1  QUIL  is not read; did you mean \"quil\"?\n")]
-    [InlineData("quil.os.replicas = 3", 0,
-        "warning: quil.os.replicas has no effect: set the redundancy with `quil storage code`; remove it (FILE:1:")]
     [InlineData("quil.P2P.Peers-Max = 64", 2, "did you mean \"p2p\"?\n")]
     [InlineData("quil.blossomsub.gossip-factor = 0,25", 2, "FILE:1:37: the end of the text where")]
     [InlineData("quil.blossomsub.heartbeat-interval = 1", 2, "needs a unit: ns, us, ms, s, m, h, d")]

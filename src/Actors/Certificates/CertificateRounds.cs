@@ -89,7 +89,7 @@ sealed class CertificateRounds(
             if (failed is not null)
                 error = Warn(system, $"the CA did not say when to renew the certificate for {row.Host}: {failed}");
             var advice = new RenewalAdvice(row.Host, row.Revision, directory, renewAt, (long)pause.TotalMilliseconds);
-            // Without a majority, or under a leader of an earlier release, the row stays due.
+            // Without a majority, the row stays due.
             if (await table(CertificateCalls.Advise(advice)) is not { IsRefusal: true } refused)
                 continue;
             error = refused.Message;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Migrations;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Storage.Events;
@@ -22,17 +23,12 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<MasterBegun>("qa.master.begun/1"));
             persistence.Register(new CanonicalCodec<MasterSnapshot>("qa.master.snapshot/1"));
             persistence.Register(new CompressedCodec<ChainBegun>("qa.chain.begun/2"));
-            persistence.Register(new CompressedCodec<ChainBegun>("qa.chain.begun/1", ChainBegun.ReadFirst));
             persistence.Register(new CompressedCodec<AnchorKept>("qa.anchor.kept/1"));
             persistence.Register(new CompressedCodec<FrameProposed>("qa.frame.proposed/2"));
-            persistence.Register(new LegacyEventCodec<FrameProposed>("qa.frame.proposed/1", FrameProposed.Read));
             persistence.Register(new CompressedCodec<FrameAppended>("qa.frame.appended/3"));
-            persistence.Register(new LegacyEventCodec<FrameAppended>("qa.frame.appended/2", FrameAppended.ReadSecond));
-            persistence.Register(new LegacyEventCodec<FrameAppended>("qa.frame.appended/1", FrameAppended.ReadFirst));
             persistence.Register(new CanonicalCodec<ProposalAppended>("qa.proposal.appended/1"));
             persistence.Register(new CanonicalCodec<HeadChangeStored>("qa.head.moved/1"));
             persistence.Register(new CanonicalCodec<BranchPart>("qa.branch.part/2"));
-            persistence.Register(new LegacyEventCodec<BranchPart>("qa.branch.part/1", BranchPart.ReadFirst));
             persistence.Register(new ChainSnapshotCodec());
             persistence.Register(new IncrementalSnapshotCodec());
             persistence.Register(StateLog.Codec);
@@ -46,33 +42,16 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<AimChanged>("qa.aim.changed/1"));
             persistence.Register(new CanonicalCodec<SeatVote>("qa.level.vote/1"));
             persistence.Register(new CompressedCodec<Ledger.ScoresClosed>("qa.scores.closed/2"));
-            persistence.Register(
-                new LegacyEventCodec<Ledger.ScoresClosed>("qa.scores.closed/1", Ledger.ScoresClosed.Read));
             persistence.Register(new CanonicalCodec<Ledger.ScoresUndone>("qa.scores.undone/1"));
             persistence.Register(new CompressedCodec<Ledger.FramePaid>("qa.frame.paid/1"));
             persistence.Register(new CompressedCodec<Ledger.EmissionComputed>("qa.emission.computed/3"));
             persistence.Register(new CanonicalCodec<Ledger.RewardReverted>("qa.reward.reverted/2"));
-            persistence.Register(new LegacyEventCodec<Ledger.EmissionComputed>(
-                "qa.emission.computed/2", Ledger.EmissionComputed.Read));
-            persistence.Register(new LegacyEventCodec<Ledger.EmissionComputed>(
-                "qa.emission.computed/1", Ledger.EmissionComputed.ReadFirst));
-            persistence.Register(new LegacyEventCodec<Ledger.RewardReverted>(
-                "qa.reward.reverted/1", Ledger.RewardReverted.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.RewardsConfirmed>("qa.rewards.confirmed/2"));
-            persistence.Register(new LegacyEventCodec<Ledger.RewardsConfirmed>(
-                "qa.rewards.confirmed/1", Ledger.RewardsConfirmed.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.LedgerSnapshot>("qa.ledger.snapshot/3"));
-            persistence.Register(new LegacyEventCodec<Ledger.LedgerSnapshot>(
-                "qa.ledger.snapshot/2", Ledger.LedgerSnapshot.ReadSecond));
-            persistence.Register(new LegacyEventCodec<Ledger.LedgerSnapshot>(
-                "qa.ledger.snapshot/1", Ledger.LedgerSnapshot.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.LedgerBegun>("qa.ledger.begun/2"));
-            persistence.Register(new LegacyEventCodec<Ledger.LedgerBegun>(
-                "qa.ledger.begun/1", Ledger.LedgerBegun.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.ScoresBegun>("qa.scores.begun/1"));
             persistence.Register(new CanonicalCodec<Ledger.ScoresSnapshot>("qa.scores.snapshot/2"));
-            persistence.Register(new LegacyEventCodec<Ledger.ScoresSnapshot>(
-                "qa.scores.snapshot/1", Ledger.ScoresSnapshot.ReadFirst));
+            EarlierChainEvents.Codecs.ForEach(persistence.Register);
             return new ChainCodecs();
         }
     }

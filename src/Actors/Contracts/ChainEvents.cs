@@ -33,10 +33,6 @@ sealed record ChainBegun(ChainStart Start, ulong Fork) : ICanonical<ChainBegun>
     }
 
     public static ChainBegun Read(ref CanonicalReader reader) => new(ChainStart.Read(ref reader), reader.U64());
-
-    /// <summary>Version 1 was written only after missed frames, so it has no fork number.</summary>
-    public static ChainBegun ReadFirst(ref CanonicalReader reader)
-        => new(ChainStart.Read(ref reader), ulong.MaxValue);
 }
 
 /// <summary>Master clock event: the clock skips to this pulse.</summary>
@@ -75,14 +71,6 @@ sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICan
 
     public static FrameAppended Read(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.Read(ref reader), reader.Flag());
-
-    /// <summary>Version 1 has no pulses, and records no head change.</summary>
-    public static FrameAppended ReadFirst(ref CanonicalReader reader)
-        => new(Frame.Read(ref reader), FramePulses.None, IsHead: false);
-
-    /// <summary>Version 2 recorded every head change as a separate event.</summary>
-    public static FrameAppended ReadSecond(ref CanonicalReader reader)
-        => new(Frame.Read(ref reader), FramePulses.Read(ref reader), IsHead: false);
 }
 
 /// <summary>Chain event: this node's frame, already stored as <see cref="FrameProposed"/>, was added to the
@@ -148,9 +136,6 @@ sealed record HeadChangeStored(Bytes32 To, IReadOnlyList<Bytes32> Undone, IReadO
 sealed record BranchPart(ulong First, IReadOnlyList<BranchEntry> Entries, long BytesBefore, long Bytes)
     : ICanonical<BranchPart>
 {
-    /// <summary>What the first release stored for a frame of a network with a few objects.</summary>
-    const long FirstFrameBytes = 7_000;
-
     public BranchEntry this[ulong number] => Entries[(int)(number - First)];
 
     public void Write(CanonicalWriter writer)
@@ -164,16 +149,10 @@ sealed record BranchPart(ulong First, IReadOnlyList<BranchEntry> Entries, long B
     }
 
     public static BranchPart Read(ref CanonicalReader reader)
-        => ReadFirst(ref reader) with { BytesBefore = reader.I64(), Bytes = reader.I64() };
+        => new(reader.U64(), ReadEntries(ref reader), reader.I64(), reader.I64());
 
-    /// <summary>Version 1 has no sizes, so they are estimated.</summary>
-    public static BranchPart ReadFirst(ref CanonicalReader reader)
-    {
-        var first = reader.U64();
-        var entries = reader.List(ConsensusLimits.SnapshotFrames, BranchEntry.BytesExact, static (ref r)
-            => new BranchEntry(r.B32(), r.I64()));
-        return new BranchPart(first, entries, (long)first * FirstFrameBytes, entries.Length * FirstFrameBytes);
-    }
+    public static BranchEntry[] ReadEntries(ref CanonicalReader reader) => reader.List(
+        ConsensusLimits.SnapshotFrames, BranchEntry.BytesExact, static (ref r) => new BranchEntry(r.B32(), r.I64()));
 }
 
 /// <summary>The journal location of a frame of the head's branch.</summary>

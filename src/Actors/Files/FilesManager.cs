@@ -14,14 +14,12 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Os;
 
 /// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
 /// answered after the shards have caught up with a majority, or by another member; changes are ops in the shards. Each
-/// upload is a child actor, and the children <c>shared-uploads</c> and <c>multipart</c> serve multipart uploads.
-/// </summary>
+/// upload is a child actor, and the child <c>shared-uploads</c> serves multipart uploads.</summary>
 sealed class FilesManager : ReceiveActor, IInspectable
 {
     /// <summary>Requests that wait for the shards; more are Busy.</summary>
@@ -34,7 +32,6 @@ sealed class FilesManager : ReceiveActor, IInspectable
     public const int UploadsMax = 256;
 
     readonly ProjectionFollower<ObjectCatalog> _atoms;
-    readonly IActorRef _multipart;
     readonly IActorRef _garbage;
     readonly SortedDictionary<Bytes32, IActorRef> _uploads = [];
     readonly SortedDictionary<Bytes32, Bytes32> _written = [];
@@ -44,6 +41,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
     readonly SnapshotGate _snapshotGate = new(Context.Self);
     readonly RelayBuckets _relays = new(Context.System.EventStream);
     readonly IntentGate _intents;
+    readonly ImportGate _imports;
     readonly HashSet<string> _changingLeases = [];
     readonly DistanceStatus _distance = DistanceStatus.Of(Context.System);
     readonly LevelStatus _level = LevelStatus.Of(Context.System);
@@ -66,7 +64,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
     /// <summary>The monotonic time of the last change of any bucket that has a raised lease.</summary>
     TimeSpan _leasesSince;
 
-    FilesManager(FilesSettings settings)
+    FilesManager(FilesSettings settings, Props? importer)
     {
         _settings = settings;
         _atoms = new(settings.Placement, settings.Indexes,
@@ -76,8 +74,10 @@ sealed class FilesManager : ReceiveActor, IInspectable
             });
         _catalog = _atoms.Now;
         _shards = new ShardClient(settings.Shards, settings.Placement);
-        _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
-        _garbage = Context.ActorOf(GarbageCollector.Props(settings, _multipart), "garbage");
+        _imports = new ImportGate(Self, importer is not null);
+        if (importer is not null)
+            Context.ActorOf(importer, "multipart");
+        _garbage = Context.ActorOf(GarbageCollector.Props(settings), "garbage");
         _intents = new IntentGate(Context, subject => _catalog.Intents.ViewOf(subject, _atoms.Known), NewResolver);
         Receive<AtomsChanged>(message =>
         {
@@ -105,23 +105,10 @@ sealed class FilesManager : ReceiveActor, IInspectable
         Changes();
     }
 
-    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new FilesManager(settings));
-
-    /// <summary>Makes the events of shards and uploads known to the journal; once per system, before its actors start.
-    /// </summary>
-    public static void RegisterCodecs(ActorSystem system)
-    {
-        system.Events().Register(new BatchCodec());
-        system.Events().Register(new PlainBatchCodec());
-        system.Events().Register(new ShardSnapshotCodec());
-        system.Events().Register(new ShardSnapshotPartCodec());
-        system.Events().Register(new MergedSnapshotCodec());
-        system.Events().Register(new CanonicalCodec<SnapshotPage>(SnapshotPage.Manifest));
-        system.Events().Register(new CanonicalCodec<PagedSnapshot>(PagedSnapshot.Manifest));
-        system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
-        system.Events().Register(new UploadEventCodec());
-        system.Events().Register(new UploadsSnapshotCodec());
-    }
+    /// <param name="importer">A child that adds multipart uploads to the shards, and reports
+    /// <see cref="PendingImports"/>.</param>
+    public static Props Props(FilesSettings settings, Props? importer = null)
+        => NodeProps.Of(() => new FilesManager(settings, importer));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -157,7 +144,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
     // Neither a forwarded read nor its answer uses the catalog.
     bool TryOvertake(object message)
     {
-        if (message is IForwardableRead read && _level.Level >= ChainLevel.Resilience)
+        if (message is IForwardableRead read)
             SyncOrForward(read, mayForward: true, forwardsFirst: true);
         else if (message is SyncEnded { Answer: not null } answered)
             OnSynced(answered);
@@ -221,7 +208,15 @@ sealed class FilesManager : ReceiveActor, IInspectable
             Quotas().Tell(request, sender);
     }
 
-    IActorRef StoreOf(Bytes32 uploadId) => UploadAtoms.IsShared(uploadId) ? SharedUploads() : _multipart;
+    void ToMultipart(Bytes32 uploadId, object message)
+    {
+        if (_imports.AdmitsUpload(uploadId)) SharedUploads().Forward(message);
+        else _imports.Hold(message, Sender);
+    }
+
+    // Spares the abort of a simple upload that has already ended a quorum read.
+    bool MayBeMultipart(Bytes32 uploadId) => UploadAtoms.HasPrefix(uploadId) || !_imports.AdmitsUpload(uploadId)
+        || !_atoms.HasStarted || _catalog.Uploads.Find(uploadId) is not null;
 
     static IActorRef Child(string name, Func<Props> props)
         => Context.Child(name) is var child && child.IsNobody() ? Context.ActorOf(props(), name) : child;
@@ -241,13 +236,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
         Receive<DeleteBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucketTriggers>(message => ChangeBucket(message.Bucket, message));
-        Receive<SetRelay>(message =>
-        {
-            if (Context.RefuseBelow(ChainLevel.Integrity, "a relay of private spaces") is { } tooLow)
-                Sender.Tell(tooLow);
-            else
-                ChangeBucket(message.Bucket, message);
-        });
+        Receive<SetRelay>(message => ChangeBucket(message.Bucket, message));
         Receive<RaiseWriteLease>(message => ChangeBucket(message.Bucket, message));
         Receive<LowerWriteLease>(message => ChangeBucket(message.Bucket, message));
         Receive<LeaseChangeEnded>(message => { _changingLeases.Remove(message.Bucket); });
@@ -295,8 +284,10 @@ sealed class FilesManager : ReceiveActor, IInspectable
         Receive<CompletePart>(message => Complete(message.PartUploadId, message));
         Receive<AbortUpload>(message =>
         {
-            if (_uploads.TryGetValue(message.UploadId, out var upload)) upload.Forward(message);
-            else StoreOf(message.UploadId).Forward(message);
+            if (_uploads.ContainsKey(message.UploadId) || !MayBeMultipart(message.UploadId))
+                ToUpload(message.UploadId, message);
+            else
+                ToMultipart(message.UploadId, message);
         });
         Receive<UploadEnded>(message =>
         {
@@ -315,22 +306,26 @@ sealed class FilesManager : ReceiveActor, IInspectable
             _written.Remove(message.UploadId);
             _uncounted.Remove(message.UploadId);
         });
-        Receive<GetOpenFiles>(_ => Sender.Tell(new OpenFiles([.. _written.Values])));
+        Receive<GetOpenFiles>(message =>
+        {
+            if (_imports.IsKnown) Sender.Tell(new OpenFiles([.. _written.Values, .. _imports.Files]));
+            else _imports.Hold(message, Sender);
+        });
     }
 
     void Parts()
     {
-        Receive<BeginPart>(message => StoreOf(message.UploadId).Forward(message));
-        Receive<CompleteMultipart>(message => StoreOf(message.UploadId).Forward(message));
-        Receive<RepeatStored>(message => Sender.Tell(new ObjectStored(_catalog.FileToRead(message.File) is { } file
-            ? ObjectInfos.Of(file, _catalog.RulesOf(file.Body.Bucket))
-            : ObjectInfos.Of(message.File, message.Body))));
-        Receive<ListParts>(message => StoreOf(message.UploadId).Forward(message));
-        Receive<ListUploads>(message => InBucket(message.Bucket, sender =>
+        Receive<PendingImports>(_imports.OnReport);
+        Receive<BeginPart>(message => ToMultipart(message.UploadId, message));
+        Receive<CompleteMultipart>(message => ToMultipart(message.UploadId, message));
+        Receive<ListParts>(message => ToMultipart(message.UploadId, message));
+        Receive<ListUploads>(message =>
         {
-            _multipart.Tell(new CurrentBucket(message.Bucket, CreatedMs(message.Bucket)));
-            _multipart.Tell(new MergeUploads(message, SharedUpload.List(_catalog.Uploads, message)), sender);
-        }));
+            if (_imports.AdmitsList(message.Bucket))
+                InBucket(message.Bucket, sender => sender.Tell(SharedUpload.List(_catalog.Uploads, message)));
+            else
+                _imports.Hold(message, Sender);
+        });
         Receive<ReadUpload>(message => AfterSync(sender => ReadShared(message, sender)));
         Receive<FindAbandonedUploads>(message => Sender.Tell(message.In(_catalog.Uploads)));
         Receive<StartPart>(message =>
@@ -341,7 +336,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
                 Sender.Tell(FileReads.UnknownKey(_settings.Keys));
                 return;
             }
-            var goal = new UploadGoal.Part(message.UploadId, message.Part, StoreOf(message.UploadId))
+            var goal = new UploadGoal.Part(message.UploadId, message.Part, SharedUploads())
             {
                 Quota = _catalog.Uploads.Find(message.UploadId)?.Body.Template is { } target
                     ? QuotaOf(new(target.Bucket, StorageQuota.OwnerOf(target), message.File)) : null,
@@ -386,8 +381,6 @@ sealed class FilesManager : ReceiveActor, IInspectable
             Sender.Tell(BucketOps.InfoOf(_catalog, head.Bucket));
         else if (IsEventual(read) && _atoms.Known.AreHeard)
             Answer(read, Sender);
-        else if (mayForward && _level.Level < ChainLevel.Resilience)
-            AfterSync(sender => Answer(read, sender));
         else
             SyncOrForward(read, mayForward, forwardsFirst: false);
     }
@@ -491,7 +484,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
 
     void AdjustLease(string bucket)
     {
-        if (_level.Level >= ChainLevel.Resilience && LeaseChangeOf(bucket) is { } change && _changingLeases.Add(bucket))
+        if (LeaseChangeOf(bucket) is { } change && _changingLeases.Add(bucket))
             Context.Continue(() => Self.AskFilesAsync(change), _ => new LeaseChangeEnded(bucket));
     }
 
@@ -540,9 +533,6 @@ sealed class FilesManager : ReceiveActor, IInspectable
             Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
         else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
             Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
-        else if (message.Metadata.ContainsKey(ObjectKey.CustomerNote)
-            && Context.RefuseBelow(ChainLevel.Safety, "SSE-C") is { } tooLow)
-            Sender.Tell(tooLow);
         else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
             && _atoms.Known.AreHeard && !_settings.Keys.View.MayBeBehind
             && _catalog.TryGetBucket(message.Bucket, out _))
@@ -575,15 +565,14 @@ sealed class FilesManager : ReceiveActor, IInspectable
             sender.Tell(full);
             return;
         }
-        var isShared = message.Multipart && _level.Level >= ChainLevel.Deployments;
-        if (isShared && _catalog.Uploads.Count >= SharedUploadsActor.OpenMax)
+        if (message.Multipart && _catalog.Uploads.Count >= SharedUploadsActor.OpenMax)
         {
             Fail(FilesError.Busy, $"{_catalog.Uploads.Count} multipart uploads are open; abort some", sender);
             return;
         }
         var metadata = message.Owner is null ? message.Metadata
             : message.Metadata.Append(new(StorageQuota.OwnerNote, message.Owner)).ToDictionary();
-        var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), isShared);
+        var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), message.Multipart);
         var key = _settings.RandomBytes(ObjectKey.KeyBytes);
         var clusterKey = _settings.Keys.Current.Newest.Span;
         var wrapped = ObjectKey.Wrap(
@@ -591,7 +580,7 @@ sealed class FilesManager : ReceiveActor, IInspectable
             _settings.RandomBytes(ObjectKey.NonceBytes));
         if (message.Multipart)
         {
-            StoreOf(uploadId).Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
+            SharedUploads().Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
                 [.. metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
                 CreatedMs(message.Bucket)), sender);
             return;
@@ -799,13 +788,13 @@ sealed class FilesManager : ReceiveActor, IInspectable
     }
 
     // Picks a File address in the name's shard, so that both can be written in one batch.
-    (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name, bool isShared)
+    (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name, bool isMultipart)
     {
         var placement = _settings.Placement;
         var (shard, tries) = (placement.ShardOf(name), 0L);
         while (true)
         {
-            var id = isShared ? UploadAtoms.NewId(Clock.Now(Context.System), NewId()) : NewId();
+            var id = isMultipart ? UploadAtoms.NewId(Clock.Now(Context.System), NewId()) : NewId();
             var file = Vocabulary.FileAddress(id);
             if (placement.ShardOf(file) == shard || placement.ShardBits > NamePlanner.SameShardBitsMax
                 || ++tries > 8 * placement.ShardCount)

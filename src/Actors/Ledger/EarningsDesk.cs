@@ -18,7 +18,7 @@ sealed class EarningsDesk
     /// <summary>Frames that are held at a time.</summary>
     const ulong FramesAtOnce = 1_024;
 
-    /// <summary>The epoch length for older journals, which do not record it.</summary>
+    /// <summary>The epoch length where the journal does not record it.</summary>
     const int EpochFramesOnce = 16;
 
     const string LedgerStart = "ledger/";

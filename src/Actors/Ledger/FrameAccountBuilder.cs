@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Ledger;
 
 /// <summary>One frame that joined the branch, and what became of its payments.</summary>
-/// <param name="Paid">Null in journals of earlier versions.</param>
+/// <param name="Paid">Null if the journal has only the emission.</param>
 sealed record FrameAccountEntry(EmissionComputed Emission, FramePaid? Paid)
 {
     readonly HashSet<Bytes32> _claimed = [];

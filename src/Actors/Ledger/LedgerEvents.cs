@@ -83,20 +83,14 @@ sealed record LedgerBegun(
     }
 
     public static LedgerBegun Read(ref CanonicalReader reader)
-        => ReadFirst(ref reader) with { Fork = reader.U64() };
-
-    /// <summary>Version 1 was written only after missed frames, so it has no fork number.</summary>
-    public static LedgerBegun ReadFirst(ref CanonicalReader reader)
-        => new(EmissionComputed.Read(ref reader), LedgerSnapshot.ReadUnits(ref reader), ulong.MaxValue);
+        => new(EmissionComputed.Read(ref reader), LedgerSnapshot.ReadUnits(ref reader), reader.U64());
 }
 
-/// <summary>What a frame emitted and who accrued it: a part of <see cref="FramePaid"/>, and an event of its own in
-/// older journals. The units sum to the emission.</summary>
+/// <summary>What a frame emitted and who accrued it: a part of <see cref="FramePaid"/>, which a journal may also
+/// have as an event of its own. The units sum to the emission.</summary>
 sealed record EmissionComputed(ulong Frame, Bytes32 Selector, long TimestampMs, FrameReward Reward)
     : ICanonical<EmissionComputed>
 {
-    const int FirstProverBytes = 32 + 16 + 16 + 8 + 4 + 16;
-
     public static EmissionComputed Of(FrameNode node)
         => new(node.Number, node.Selector, node.Header.TimestampMs, node.Reward);
 
@@ -110,18 +104,6 @@ sealed record EmissionComputed(ulong Frame, Bytes32 Selector, long TimestampMs, 
 
     public static EmissionComputed Read(ref CanonicalReader reader)
         => new(reader.U64(), reader.B32(), reader.I64(), FrameReward.Read(ref reader));
-
-    /// <summary>Version 1 had no mesh scores.</summary>
-    public static EmissionComputed ReadFirst(ref CanonicalReader reader)
-    {
-        var (frame, selector, timestamp) = (reader.U64(), reader.B32(), reader.I64());
-        var (basis, world, difficulty) = (reader.U128(), reader.U64(), reader.U64());
-        var (emission, total) = (reader.U128(), reader.U128());
-        var provers = reader.List(FrameLimits.RewardedMax, FirstProverBytes, static (ref r)
-            => new ProverReward(r.B32(), r.U128(), r.U128(), r.U64(), (int)r.U32(), r.U128()));
-        return new EmissionComputed(
-            frame, selector, timestamp, new FrameReward(basis, world, difficulty, emission, total, provers));
-    }
 }
 
 /// <summary>Ledger event: a frame left the head's branch, and its rewards are reverted.</summary>
@@ -145,9 +127,6 @@ sealed record RewardReverted(EmissionComputed Emission, Bytes32 Parent, Bytes32 
 
     public static RewardReverted Read(ref CanonicalReader reader)
         => new(EmissionComputed.Read(ref reader), reader.B32(), reader.B32());
-
-    public static RewardReverted ReadFirst(ref CanonicalReader reader)
-        => new(EmissionComputed.ReadFirst(ref reader), reader.B32(), reader.B32());
 }
 
 /// <summary>Ledger event: the rewards up to this frame are final.</summary>
@@ -174,9 +153,5 @@ sealed record RewardsConfirmed(
     }
 
     public static RewardsConfirmed Read(ref CanonicalReader reader)
-        => ReadFirst(ref reader) with { Claimed = LedgerSnapshot.ReadUnits(ref reader) };
-
-    /// <summary>Version 1 has no claims.</summary>
-    public static RewardsConfirmed ReadFirst(ref CanonicalReader reader)
-        => new(reader.U64(), LedgerSnapshot.ReadUnits(ref reader), []);
+        => new(reader.U64(), LedgerSnapshot.ReadUnits(ref reader), LedgerSnapshot.ReadUnits(ref reader));
 }

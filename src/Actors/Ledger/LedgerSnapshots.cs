@@ -38,37 +38,33 @@ sealed record LedgerSnapshot(
     }
 
     public static LedgerSnapshot Read(ref CanonicalReader reader)
-        => ReadReasons(ref reader, ReadFirst(ref reader) with { Confirmed = RewardsConfirmed.Read(ref reader) }) with
+    {
+        var totals = ReadTotals(ref reader);
+        return totals with
         {
+            Confirmed = RewardsConfirmed.Read(ref reader),
+            History = ReadReasons(ref reader, totals.History),
             Reverted = reader.U128(),
         };
-
-    /// <summary>Version 2 has no reverted total, so it is summed from the history.</summary>
-    public static LedgerSnapshot ReadSecond(ref CanonicalReader reader)
-        => ReadReasons(ref reader, ReadFirst(ref reader) with { Confirmed = RewardsConfirmed.ReadFirst(ref reader) });
-
-    static LedgerSnapshot ReadReasons(ref CanonicalReader reader, LedgerSnapshot snapshot)
-    {
-        var history = new FrameRewardEntry[snapshot.History.Count];
-        for (var i = 0; i < history.Length; i++)
-            history[i] = snapshot.History[i] with { Reason = reader.Text(ReasonCharsMax) };
-        return snapshot with { History = history, Reverted = RevertedIn(history) };
     }
 
-    /// <summary>Version 1 has no confirmations.</summary>
-    public static LedgerSnapshot ReadFirst(ref CanonicalReader reader)
+    /// <summary>Reads the fields up to the history, whose entries still lack their reasons.</summary>
+    public static LedgerSnapshot ReadTotals(ref CanonicalReader reader)
     {
         var (last, emitted) = (reader.B32(), reader.U128());
         var newest = reader.Flag() ? EmissionComputed.Read(ref reader) : null;
         var accrued = ReadUnits(ref reader);
         var history = reader.List(RewardLedger.HistoryMax, EntryBytesMin, static (ref r) => ReadEntry(ref r));
-        return new LedgerSnapshot(
-            last, emitted, newest, accrued, history, RewardsConfirmed.None, RevertedIn(history));
+        return new LedgerSnapshot(last, emitted, newest, accrued, history, RewardsConfirmed.None, Reverted: 0);
     }
 
-    static UInt128 RevertedIn(IEnumerable<FrameRewardEntry> history) => history
-        .Where(entry => entry.IsReverted)
-        .Aggregate(UInt128.Zero, static (sum, entry) => checked(sum + entry.Units));
+    public static FrameRewardEntry[] ReadReasons(ref CanonicalReader reader, IReadOnlyList<FrameRewardEntry> entries)
+    {
+        var history = new FrameRewardEntry[entries.Count];
+        for (var i = 0; i < history.Length; i++)
+            history[i] = entries[i] with { Reason = reader.Text(ReasonCharsMax) };
+        return history;
+    }
 
     internal static void WriteUnits(CanonicalWriter writer, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> accrued)
     {
@@ -139,7 +135,4 @@ sealed record ScoresSnapshot(ScoresMark Last, IReadOnlyList<ScoresMark> Marks) :
         var marks = reader.List(MarksMax, ScoresMark.BytesMin, static (ref r) => ScoresMark.Read(ref r));
         return new ScoresSnapshot(last, marks);
     }
-
-    /// <summary>Version 1 had no marks.</summary>
-    public static ScoresSnapshot ReadFirst(ref CanonicalReader reader) => new(ScoresMark.Read(ref reader), []);
 }

@@ -34,8 +34,6 @@ sealed class OrderStore(IJournal journal, string id, Func<int> level, Func<Insta
 
     public static CanonicalCodec<OrderBook> Codec { get; } = new("wallet.orders.2");
 
-    public static LegacyEventCodec<OrderBook> FirstCodec { get; } = new("wallet.orders.1", OrderBook.Read);
-
     /// <summary>Null until it has been read. It must not be changed.</summary>
     public OrderBook? Book { get; private set; }
 

@@ -100,7 +100,7 @@ static class MachineSystem
     public static Config SettingsOf(Machine self, string listen, bool runsShards = false)
     {
         string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardHomes.Role] : [.. RolesOf(self.Roles)];
-        // The level is announced as a role, which older programs ignore. They would reject a longer report.
+        // The level is announced as a role, since the layout of the report is fixed.
         var level = $"\"{ChainLevel.ProtocolId(ChainLevel.Highest)}\"";
         return ConfigurationFactory.ParseString($$"""
             akka.remote.dot-netty.tcp {

@@ -9,9 +9,6 @@ namespace QuilActors.Actors.Comms;
 [Secret]
 sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy)
 {
-    /// <summary>False while release 0.4.0 must be able to find the streams.</summary>
-    internal bool HidesNames { get; init; }
-
     /// <summary>The persistence id for a name that contains a partner or a group.</summary>
-    internal string StreamOf(string name) => HidesNames ? HiddenStream.IdOf(MasterKey.Span, name) : name;
+    internal string StreamOf(string name) => HiddenStream.IdOf(MasterKey.Span, name);
 }

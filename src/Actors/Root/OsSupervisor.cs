@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Hosts;
+using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Spaces;
@@ -22,7 +23,7 @@ sealed class OsSupervisor : ReceiveActor, IHasBriefTurns
     OsSupervisor(FilesSettings files, ServicesSettings? services)
     {
         Context.System.EventStream.Subscribe(Self, typeof(RelayFound));
-        var store = Context.ActorOf(FilesManager.Props(files), "files");
+        var store = Context.ActorOf(FilesManager.Props(files, UploadMigration.Props(files)), "files");
         var (apps, hosts) = services is { Ports.Apps: not null } ? PrepareApps(services) : default;
         if (services is not null)
             Context.ActorOf(ServicesActor.Props(services), "services");
@@ -45,7 +46,7 @@ sealed class OsSupervisor : ReceiveActor, IHasBriefTurns
 
     public static void RegisterCodecs(ActorSystem system)
     {
-        FilesManager.RegisterCodecs(system);
+        UploadMigration.RegisterCodecs(system);
         system.Events().Register(new CanonicalCodec<TableEvent>(TableEvent.Manifest));
     }
 

@@ -52,7 +52,7 @@ static class LogNames
 {
     const string OfSystem = "ActorSystem(";
 
-    /// <summary>The log source's name. Actor paths keep the quil:// scheme of the first release.</summary>
+    /// <summary>The log source's name. Actor paths have the scheme quil://.</summary>
     public static string SourceName(this LogEvent line)
         => line.LogSource.StartsWith("akka://", StringComparison.Ordinal)
             ? $"quil{line.LogSource["akka".Length..]}"

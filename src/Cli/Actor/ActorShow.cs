@@ -8,14 +8,11 @@ static class ActorShow
     public static Command Build(CliContext context)
     {
         var path = ActorCommand.PathArgument();
-        var command = Verb.Ask(context, "show", "Show an actor's details", async (parsed, admin, print, cancel)
-            =>
+        return Verb.Ask(context, "show", "Show an actor's details", async (parsed, admin, print, cancel) =>
         {
             var detail = await FetchAsync(admin, parsed.GetValue(path)!, cancel);
             print.One(detail, AdminJson.Default.ActorDetailView, [.. Lines(detail, print)]);
         }, path);
-        command.Aliases.Add("inspect");
-        return command;
     }
 
     public static Command BuildState(CliContext context)

@@ -17,11 +17,9 @@ static class DatabaseCommand
         var app = new AppArgument();
         var sql = new Argument<string?>("sql")
         { Description = "statements to run; by default, those on standard input", Arity = ArgumentArity.ZeroOrOne };
-        var command = Verb.Ask(context, "shell", "Run SQL on the live database", (parsed, admin, _, cancel)
+        return Verb.Ask(context, "shell", "Run SQL on the live database", (parsed, admin, _, cancel)
             => new SqlShell(context, parsed, new(admin, app.Route(parsed, AppDatabaseRoutes.Sql)))
                 .RunAsync(parsed.GetValue(app)!, parsed.GetValue(sql), cancel), app, sql);
-        command.Aliases.Add("sql");
-        return command;
     }
 
     static Command Export(CliContext context, HistoryVerbs verbs)

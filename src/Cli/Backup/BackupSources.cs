@@ -25,7 +25,7 @@ static class BackupSources
             $"{home} has no settings for {node ?? "any node"}", "name the home with --home, or one node with --config");
     }
 
-    /// <returns>Null if the node is down, has no majority, or runs an earlier release.</returns>
+    /// <returns>Null if the node is down or has no majority.</returns>
     public static async Task<IReadOnlyList<PrunedHistoryView>?> ListPrunesAsync(
         BackupSource source, CancellationToken cancel)
     {

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using QuilActors.Host;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Journal;
@@ -28,8 +27,7 @@ static class JournalCopy
 
     public static Command BuildImport(CliContext context)
     {
-        var file = new Argument<string>("from")
-        { Description = "a journal export (- for standard input), or a SQLite file with an event_journal table" };
+        var file = new Argument<string>("from") { Description = "a journal export, or - for standard input" };
         var allowWrite = new Option<bool>("--allow-write")
         { Description = "allow writing to the journal of a stopped node" };
         var target = new JournalSource(context, allowWrite);
@@ -75,12 +73,6 @@ static class JournalCopy
     static async IAsyncEnumerable<JournalRecord> RecordsAsync(
         string file, [EnumeratorCancellation] CancellationToken cancel)
     {
-        if (EventJournalFile.IsOne(file))
-        {
-            await foreach (var record in EventJournalFile.ReadAsync(file, cancel))
-                yield return record;
-            yield break;
-        }
         await using var input = File.OpenRead(file);
         await using var records = JsonSerializer.DeserializeAsyncEnumerable(
             input, AdminJson.Default.JournalRecord, topLevelValues: true, cancel).GetAsyncEnumerator(cancel);

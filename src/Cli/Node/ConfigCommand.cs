@@ -34,8 +34,6 @@ static class ConfigCommand
             var tree = sources.LoadTree(context, parsed);
             var settings = SettingsLoader.Read(tree);
             context.Say(parsed, "the settings are valid");
-            foreach (var warning in settings.Warnings)
-                context.Say(parsed, $"warning: {warning}");
             if (settings.Listing.All(row => row.Origin == SettingsListing.DefaultOrigin))
                 context.Say(parsed, "nothing is set: the defaults apply");
             foreach (var key in tree.Keys.Where(key => key != "quil" && !tree.IsReferredTo(key)))

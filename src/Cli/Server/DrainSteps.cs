@@ -69,7 +69,7 @@ sealed class DrainSteps(CliContext context, ParseResult parsed, AdminClient admi
         }
         catch (CliException)
         {
-            // The machine is resumed all the same, also by a node of 0.5.0, which lacks the route.
+            // The machine is resumed all the same.
             return false;
         }
     }

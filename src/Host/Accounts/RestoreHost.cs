@@ -52,7 +52,7 @@ static class RestoreHost
         await using var target = new RestoredHome(home);
         var journal = await target.NewJournalAsync(member);
         KeyRing keys;
-        using (var blobs = target.NewBlobs(header.Genesis.Level))
+        using (var blobs = target.NewBlobs())
             keys = await backup.RestoreAsync(member, journal, blobs, Now(), RandomNumberGenerator.GetBytes);
         var genesis = header.Successor(member.PublicKey, backup.NextEpoch, Now(), RandomNumberGenerator.GetBytes);
         if (backup.Settings is { } settings)

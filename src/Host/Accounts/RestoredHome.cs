@@ -59,12 +59,12 @@ sealed class RestoredHome : IAsyncDisposable
     }
 
     /// <summary>Opens an empty blob store, discarding any earlier one. Dispose it before the last step.</summary>
-    public BlobFolder NewBlobs(int level)
+    public BlobFolder NewBlobs()
     {
         if (new DirectoryInfo(DataFolder.BlobsOf(DataOf(_layout))) is { Exists: true } earlier)
             earlier.Delete(recursive: true);
         var blobs = DataFolder.OpenBlobs(DataOf(_layout));
-        blobs.OnLevel(level);
+        blobs.UseSegments();
         return blobs;
     }
 

@@ -27,10 +27,9 @@ sealed class AppMachine : IAsyncDisposable
     EventHandler? _onExit;
 
     /// <param name="spareBytes">The room for new data where it is stored for good.</param>
-    /// <param name="level">The network's; 0 while it is unknown.</param>
     public AppMachine(
         NodeSettings settings, StorageKey key, bool isEncrypted, IOutboundPolicy outbound, Func<long> spareBytes,
-        Func<int> level, Action<string> warn)
+        Action<string> warn)
     {
         (_settings, _isEncrypted, _spareBytes, _warn) = (settings, isEncrypted, spareBytes, warn);
         var faults = new DiskFaults();
@@ -53,7 +52,7 @@ sealed class AppMachine : IAsyncDisposable
         Sandbox = new(() => NodeSandbox.Create(
             settings, FolderOf("processes"), outbound, faults, () => NetworkDiskBytes));
         _volumes = new(() => NodeSandbox.Volumes(
-            Sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), level, _encryptedVolumes.Decrypt));
+            Sandbox.Value, FolderOf("volumes"), () => SpareBytes(DiskUse.NewData), _encryptedVolumes.Decrypt));
         if (settings.Apps.Processes is { IsIsolated: false })
             warn("quil.apps.sandbox is off, so process apps can read this node's keys and reach any address");
         Databases = new(databases)

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Hosts;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Apps;
@@ -29,7 +28,6 @@ sealed class NodeApps : IAsyncDisposable
     readonly AppMachine _machine;
     readonly MemberAddresses _members;
     readonly Action<string> _warn;
-    volatile LevelStatus? _level;
     volatile MemberStreams? _streams;
     HostListener? _hosts;
 
@@ -41,7 +39,7 @@ sealed class NodeApps : IAsyncDisposable
         (_runner, _taskRunner) = (new(() => NewRunner(warn)), new(() => NewRunner(text => warn($"jobs: {text}"))));
         _members = new(
             settings, () => Ports!.Directory.All(), FetchMembersAsync, Dns.GetHostAddressesAsync, TimeProvider.System);
-        _machine = new(settings, key, isEncrypted, _members, spareBytes, () => _level?.Level ?? 0, warn);
+        _machine = new(settings, key, isEncrypted, _members, spareBytes, warn);
         var deferred = new DeferredPorts(new(() => _runner.Value), _platform.Task);
         Ports = new AppPorts(deferred, deferred, deferred)
         {
@@ -83,9 +81,8 @@ sealed class NodeApps : IAsyncDisposable
     }
 
     /// <summary>Creates the platform, which the caller disposes of.</summary>
-    public AppPlatform Connect(NodeServices node, TcpTransport transport, LevelStatus level)
+    public AppPlatform Connect(NodeServices node, TcpTransport transport)
     {
-        _level = level;
         var platform = new AppPlatform(node, Ports)
         {
             ParseConf = AppConf.Parse,

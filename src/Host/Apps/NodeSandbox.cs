@@ -1,6 +1,5 @@
 using System.Net;
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -62,14 +61,12 @@ static class NodeSandbox
 
     /// <summary>A node without process apps still makes temporary copies, for imports and exports.</summary>
     public static IVolumeFiles Volumes(
-        IProcessSandbox sandbox, string folder, Func<long> spareBytes, Func<int> level, Action<string> beforeOpen)
+        IProcessSandbox sandbox, string folder, Func<long> spareBytes, Action<string> beforeOpen)
     {
         if (!OperatingSystem.IsLinux())
             return new NoVolumeFiles();
         return new VolumeFiles(folder, sandbox is ProcessSandbox real ? real.MountAsync : RefuseAsync, spareBytes)
         {
-            KeepsExtended = () => level() >= ChainLevel.Longevity,
-            LogsCuts = () => level() >= ChainLevel.Integrity,
             BeforeOpen = beforeOpen,
             Sandbox = sandbox,
         };

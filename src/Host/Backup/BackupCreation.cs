@@ -56,8 +56,6 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             foreach (var source in sources.Where(static source => Directory.Exists(source.Blobs)))
                 _holds.Add(source, await DeletionHold.TakeAsync(source.Blobs, cancel));
             await TakeImagesAsync();
-            if (Earlier is not null)
-                RequireLevel(genesis);
             // After the images: a journal may depend on the newest entry of the recovery file.
             AddFiles(writer);
             var saved = await SaveImagesAsync(writer, cancel);
@@ -119,15 +117,6 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
         progress("verifying the earlier backup ...");
         _reuse = new BackupReuse(earlier, writer);
         _notes.AddRange(await _reuse.LinkAsync(cancel));
-    }
-
-    void RequireLevel(Genesis genesis)
-    {
-        if (_images.Count > 0 && _images.All(one => Math.Max(one.Image.Level, genesis.Level) < ChainLevel.Resilience))
-        {
-            throw new SetupException("the network may still run 0.4.0, which cannot restore an incremental backup",
-                "run `quil upgrade finish` first, or leave out --reuse", SetupFault.Conflict);
-        }
     }
 
     /// <summary>A prune through any member deletes objects at once. Images from that moment could have the deletions,

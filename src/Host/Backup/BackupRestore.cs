@@ -210,6 +210,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
 
     async Task<long> WriteBlocksAsync(string data, CancellationToken cancel)
     {
+        // Without segments, since the restored journal may not have recorded the floor.
         using var store = DataFolder.OpenBlobs(data);
         var batch = new List<(Bytes32 Hash, byte[] Data)>();
         long count = 0, bytes = 0;

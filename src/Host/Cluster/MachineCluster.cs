@@ -232,6 +232,7 @@ sealed class MachineCluster : IAsyncDisposable
             PendingRestore.CheckDataFolder(settings);
             DataFolder.Make(settings.Node.Data);
             var folder = DataFolder.OpenBlobs(settings.Node.Data);
+            folder.UseSegments();
             Disk = folder;
             Disks = new MachineDisks(View, Disk, settings.Cluster!.Copies, Certificate, _log);
             _ends.Push(() =>

@@ -19,7 +19,7 @@ namespace QuilActors.Host.Settings;
 /// <summary>The validated settings of a node. The host passes each other project only the part it needs.</summary>
 /// <param name="Listing">The same settings as rows for display.</param>
 sealed record NodeSettings(
-    IdentitySettings Node, JournalSettings Journal, P2pSettings P2p, VdfSettings Vdf, OsSettings Os,
+    IdentitySettings Node, JournalSettings Journal, P2pSettings P2p, VdfSettings Vdf,
     GatewaySettings Gateway, AdminSettings Admin, IReadOnlyList<ConfigEntryView> Listing, TopicsSettings Gossip,
     FilesSettings Files)
 {
@@ -77,12 +77,6 @@ sealed record NodeSettings(
 
     /// <summary>Injected network faults. They are not configured: <c>quil lab</c> sets them at run time.</summary>
     public LinkFaults Links { get; init; } = new();
-
-    /// <summary>A message for each setting that was set but has no effect.</summary>
-    internal IEnumerable<string> Warnings => Listing
-        .Where(static row => row is { Path: "quil.os.replicas", Origin: not SettingsListing.DefaultOrigin })
-        .Select(static row => $"{row.Path} has no effect: set the redundancy with `quil storage code`; "
-            + $"remove it ({row.Origin})");
 }
 
 /// <summary>The node's name, files and log level. All paths are absolute.</summary>
@@ -167,9 +161,6 @@ enum VdfPathSetting
     Mpn,
     Managed,
 }
-
-/// <param name="Replicas">Accepted for compatibility (1 to 7) and unused.</param>
-sealed record OsSettings(int Replicas);
 
 sealed record FilesSettings(GarbageSettings Gc)
 {

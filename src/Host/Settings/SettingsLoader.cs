@@ -57,7 +57,7 @@ static class SettingsLoader
         var settings = new NodeSettings(
             ReadIdentity(quil.Child("node")), journal,
             ReadP2p(quil.Child("p2p"), problems),
-            VdfReader.Read(quil.Child("vdf"), problems), ReadOs(quil.Child("os")),
+            VdfReader.Read(quil.Child("vdf"), problems),
             ReadGateway(quil.Child("gateway"), problems), ReadAdmin(quil.Child("admin"), problems),
             SettingsListing.Of(tree),
             GossipReader.Read(quil.Child("blossomsub"), quil.Child("score"), problems),
@@ -180,13 +180,6 @@ static class SettingsLoader
         var stateFile = c.PathOrNull("state-file");
         c.Done();
         return stateFile;
-    }
-
-    static OsSettings ReadOs(HoconReader c)
-    {
-        var settings = new OsSettings(c.Int("replicas", atLeast: 1, atMost: 7));
-        c.Done();
-        return settings;
     }
 
     static FilesSettings ReadFiles(HoconReader c)

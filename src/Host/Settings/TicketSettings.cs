@@ -9,7 +9,7 @@ readonly record struct TicketSettings(TicketGoal? Goal, int? Cores)
     /// <summary>Only a market with a fair launch can honour them.</summary>
     public bool AsksForTickets => Goal is TicketGoal.Bond or TicketGoal.Always || (Goal is null && Cores is not null);
 
-    /// <summary>As fields of the section. Defaults are left out, because earlier releases reject the keys.</summary>
+    /// <summary>As fields of the section. Defaults are left out.</summary>
     public string Fields => (Goal is { } goal ? $", tickets = {$"{goal}".ToLowerInvariant()}" : "")
         + (Cores is { } cores ? $", ticket-cores = {cores}" : "");
 

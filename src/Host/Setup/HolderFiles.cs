@@ -83,7 +83,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     public string DataPath => Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(Layout.Folder, Data)));
 
-    /// <summary>Absent without relays, because earlier releases reject the key.</summary>
+    /// <summary>Absent without relays.</summary>
     string RelaysField => Relays.Count == 0 ? "" : $", relays = [{string.Join(", ", Relays.Select(Quote))}]";
 
     string MarketFields => Price is not { } units ? "" : string.Create(CultureInfo.InvariantCulture,

@@ -5,10 +5,10 @@ namespace QuilActors.Host.Setup;
 
 /// <summary>A passphrase and its equivalent spellings. Keyboards, clipboards and editors encode an accented letter as
 /// one code point (NFC) or as several (NFD), and a stored key does not say which it was derived from.</summary>
-/// <param name="former">What 0.4.0 made of the same input, if that differs.</param>
+/// <param name="former">Another decoding of the same input, from which a stored key may be derived.</param>
 sealed class Passphrase(string text, string? former = null)
 {
-    /// <summary>The spelling to encrypt with. A normal form stays as it is, which is all that 0.4.0 tries.</summary>
+    /// <summary>The spelling to encrypt with. A normal form stays as it is.</summary>
     public string Preferred => Ascii.IsValid(text) || NormalForms().Contains(text) ? text : NormalForms()[0];
 
     /// <summary>The spellings to decrypt with, the likeliest first.</summary>

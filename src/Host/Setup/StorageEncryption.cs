@@ -1,5 +1,4 @@
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Journal;
 
@@ -58,7 +57,7 @@ static class StorageEncryption
             record.Delete();
         var state = isMismatch
             ? await SwitchAsync(database, isOn, isComplete: false)
-            : await ApplyAsync(database, stored, isOn, settings);
+            : await ApplyAsync(database, stored, isOn);
         record.Write(state);
         return state;
     }
@@ -70,18 +69,10 @@ static class StorageEncryption
         => settings.Encryption is { IsConverting: true } or { IsOn: false }
             || File.Exists(PendingRestore.NoteOf(settings));
 
-    static async Task<EncryptionState> ApplyAsync(
-        JournalDatabase database, EncryptionState? stored, bool isOn, NodeSettings settings)
+    static async Task<EncryptionState> ApplyAsync(JournalDatabase database, EncryptionState? stored, bool isOn)
     {
         if ((stored ?? EncryptionState.Plain) is var state && state.IsOn == isOn)
             return state;
-        if (stored is { NeedsKey: false } && !IsNewNetwork(settings.Node)
-            && await database.RequiredLevel() < ChainLevel.Safety)
-        {
-            throw new SetupException(
-                $"{settings.Node.Name} cannot be encrypted yet: the previous release must be able to read its data",
-                "start the network and run `quil upgrade finish` first", SetupFault.Conflict);
-        }
         return await SwitchAsync(database, isOn, isComplete: stored is null);
     }
 
@@ -120,12 +111,8 @@ static class StorageEncryption
         return state;
     }
 
-    public static bool IsDefault(IdentitySettings node) => File.Exists(DefaultFileOf(node))
-        ? File.ReadAllText(DefaultFileOf(node)).Trim() != "false" : IsNewNetwork(node);
-
-    /// <summary>A node of an older network may still have to go back to a release without encryption.</summary>
-    static bool IsNewNetwork(IdentitySettings node)
-        => File.Exists(node.GenesisFile) && GenesisSetup.Read(node.GenesisFile).Level >= ChainLevel.Safety;
+    public static bool IsDefault(IdentitySettings node)
+        => !File.Exists(DefaultFileOf(node)) || File.ReadAllText(DefaultFileOf(node)).Trim() != "false";
 
     static string DefaultFileOf(IdentitySettings node)
         => Path.Combine(Path.GetDirectoryName(node.GenesisFile)!, DefaultFile);

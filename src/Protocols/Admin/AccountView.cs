@@ -24,10 +24,10 @@ sealed record FrameAccountView
     /// <summary>The world state size W used in the formula.</summary>
     public ulong WorldStateBytes { get; init; }
 
-    /// <summary>The slot length; null in frames stored by an earlier version.</summary>
+    /// <summary>The slot length; null if it was not stored with the frame.</summary>
     public int? SlotMilliseconds { get; init; }
 
-    /// <summary>The number of prover rings; null in frames stored by an earlier version.</summary>
+    /// <summary>The number of prover rings; null if it was not stored with the frame.</summary>
     public int? Rings { get; init; }
 
     /// <summary>The emission E recorded in the journal.</summary>

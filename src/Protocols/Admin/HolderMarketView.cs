@@ -24,7 +24,7 @@ static class OfferStates
 /// <param name="Frame">The newest final frame that the holder has read; 0 if none.</param>
 sealed record HolderMarketView(string State, string Address, ulong Frame)
 {
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     internal string ShownAddress => ChainAddress ?? Address;

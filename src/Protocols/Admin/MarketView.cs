@@ -92,7 +92,7 @@ sealed record MarketBalanceView(
     UInt128 ClaimableUnits, UInt128 BondUnits, UInt128 FundedUnits, UInt128 WithdrawnUnits, UInt128 RentPaidUnits,
     UInt128 RentEarnedUnits, UInt128 VouchersPaidUnits, UInt128 VouchersEarnedUnits, UInt128 FeeUnits)
 {
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     /// <summary>Why not all coins are counted.</summary>

@@ -51,7 +51,7 @@ sealed record MemberView
 
     public Bytes32 Address { get; init; }
 
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>

@@ -39,7 +39,7 @@ sealed record NodeStatus
     /// <summary>Consensus address: H_qa/addr of the public key.</summary>
     public Bytes32 Address { get; init; }
 
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
@@ -133,10 +133,10 @@ sealed record NodeStatus
     /// <summary>One line per thing that does not work; empty when all is well.</summary>
     public IReadOnlyList<string> Degraded { get; init; } = [];
 
-    /// <summary>Null from a node of an earlier version.</summary>
+    /// <summary>What is wrong with the node, if anything.</summary>
     public NodeHealth? Health { get; init; }
 
-    /// <summary>Null from a node of version 0.4.0 or earlier.</summary>
+    /// <summary>Which losses the data survives.</summary>
     public Redundancy? Redundancy { get; init; }
 }
 
@@ -188,7 +188,7 @@ sealed record VdfStatus
     /// <summary>False if the profile's discriminant is too small for an untrusted network.</summary>
     public bool Secure { get; init; }
 
-    /// <summary>Whether others rely on this chain, so that the profile must be secure; absent before 0.6.0.</summary>
+    /// <summary>Whether others rely on this chain, so that the profile must be secure.</summary>
     public bool? IsMarketOpen { get; init; }
 
     /// <summary>Why a long evaluation could not resume after a crash; empty if it could.</summary>

@@ -51,7 +51,7 @@ sealed record ValidatorView(
     ulong ProvedBytes, UInt128 PowerUnits, ulong LockedUntil, UInt128 SlashedUnits, ulong MissedVotes,
     ValidatorPayView Votes, ValidatorPayView Frames)
 {
-    /// <summary>The owner's address with its chain's id; absent up to 0.6.0.</summary>
+    /// <summary>The owner's address with its chain's id.</summary>
     public string? ChainAddress { get; init; }
 }
 

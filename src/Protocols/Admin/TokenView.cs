@@ -9,7 +9,7 @@ sealed record BalanceView
 {
     public Bytes32 Address { get; init; }
 
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
@@ -51,7 +51,7 @@ sealed record LightView(byte[] Proof, byte[]? Trail = null);
 /// <param name="Frame">The final frame that has them.</param>
 sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
 {
-    /// <summary>The address with its chain's id, which is the one to give to payers; absent up to 0.6.0.</summary>
+    /// <summary>The address with its chain's id, which is the one to give to payers.</summary>
     public string? ChainAddress { get; init; }
 
     /// <summary>The address with a checksum, <c>quil1..</c>.</summary>

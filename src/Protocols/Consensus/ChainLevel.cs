@@ -24,16 +24,16 @@ static class ChainLevel
     /// <summary>Further condition keys, and the extended records of recovery points, credentials and apps.</summary>
     public const int Safety = 5;
 
-    /// <summary>Volumes, and the other records and rules that version 0.4.0 does not know.</summary>
+    /// <summary>Volumes, sum tries for storage proofs, and paid reads.</summary>
     public const int Resilience = 6;
 
-    /// <summary>Shared settings, and the other records and rules that version 0.5.0 does not know.</summary>
+    /// <summary>Shared settings, stored logs, and snapshots that share objects.</summary>
     public const int Longevity = 7;
 
-    /// <summary>The records of small writes to volumes, and all else that version 0.6.0 does not know.</summary>
+    /// <summary>The records of small writes to volumes, payments, and fees for new coins.</summary>
     public const int Integrity = 8;
 
-    /// <summary>The records of apps that version 0.7.0 does not know.</summary>
+    /// <summary>The records of apps that a member of the previous level cannot read.</summary>
     public const int Defaults = 9;
 
     /// <summary>The services write the formats of this level even while the chain is lower, and do not work with a

@@ -15,7 +15,7 @@ readonly record struct BlobOpening(uint First, MultiProof Chunks)
 
 /// <summary>A two-level Merkle proof for chunks of a shard. Each blob has a tree of its chunks, and the shard's tree
 /// has a leaf per blob. A blob is therefore hashed once, even if others are added or removed before it.</summary>
-/// <param name="List">Proves the blobs' leaves. Without <paramref name="Blobs"/> this is the legacy format, in which it
+/// <param name="List">Proves the blobs' leaves. Without <paramref name="Blobs"/> this is the flat format, in which it
 /// proves the chunks directly in a single tree. It is empty for a sum trie.</param>
 /// <param name="Blobs">The opened blobs, in order.</param>
 sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
@@ -106,7 +106,7 @@ sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
         }
     }
 
-    /// <summary>Reads a proof that extends to the end of the input. The legacy format has no blob count.</summary>
+    /// <summary>Reads a proof that extends to the end of the input. The flat format has no blob count.</summary>
     public static ChunkProof Read(ref CanonicalReader reader)
     {
         var list = MultiProof.Read(ref reader);

@@ -2,8 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>Round-robin selection of workers that skips those that recently timed out. A machine of an older version
-/// never answers.</summary>
+/// <summary>Round-robin selection of workers that skips those that recently timed out.</summary>
 sealed class WorkerTurns
 {
     /// <summary>How long a worker is skipped, unless it restarts.</summary>

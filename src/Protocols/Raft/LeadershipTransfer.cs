@@ -5,8 +5,8 @@ namespace QuilActors.Protocols.Raft;
 
 /// <summary>Raft's leadership transfer (Ongaro's dissertation, section 3.10), for a replica that is about to stop or is
 /// far from the others. A call that is in flight when the leader changes has an unknown outcome, so the followers first
-/// hold back new calls and wait for the answers to the others. Every wait is limited, since 0.4.0 ignores these
-/// messages.</summary>
+/// hold back new calls and wait for the answers to the others. Every wait is limited, since messages can be lost.
+/// </summary>
 sealed class LeadershipTransfer(RaftReplica replica, TableLog log)
 {
     /// <summary>How long a leader waits for followers that do not pause, and for anything at all.</summary>

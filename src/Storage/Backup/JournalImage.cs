@@ -10,9 +10,6 @@ abstract class JournalImage : IAsyncDisposable
     /// <summary>The approximate size of the copy.</summary>
     public long Bytes { get; protected set; }
 
-    /// <summary>The chain level that the journal has recorded.</summary>
-    public int Level { get; protected set; }
-
     protected List<(string Id, byte[] Slot)> Slots { get; set; } = [];
 
     /// <summary>Null if there is no such slot.</summary>

@@ -79,8 +79,6 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
                 is not long size)
                 return false;
             Bytes = size;
-            if (await _source.Scalar("SELECT to_regclass('chain_level') IS NOT NULL") is true)
-                Level = await _source.Scalar("SELECT max(level) FROM chain_level") as int? ?? 0;
             Slots = await _source.Read(
                 static row => (row.GetString(0)[SnapshotKeySlots.Prefix.Length..], (byte[])row[1]),
                 $"SELECT persistence_id, snapshot FROM snapshot WHERE {IsSlot}");

@@ -76,7 +76,7 @@ sealed class PostgresRestore(PostgresAddress address) : IAsyncDisposable
         SqliteConnection source, NpgsqlConnection target, string table, string columns, CancellationToken cancel)
     {
         await target.Execute($"DELETE FROM {table}");
-        // The view includes the newest events of a journal that the first release wrote.
+        // The view includes the events that no start has moved out of journal_tail yet.
         await using var select = source.Statement(
             $"SELECT {columns} FROM {(table == "journal" ? "journal_all" : table)}");
         await using var rows = await select.ExecuteReaderAsync(cancel);

@@ -37,7 +37,6 @@ sealed class SqliteImage : JournalImage
             await image._source.Scalar("SELECT count(*) FROM sqlite_schema");
             image.Bytes = await image._source.Scalar(
                 "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size") as long? ?? 0;
-            image.Level = SqliteSchema.RequiredLevel(image._source);
             return image;
         }
         catch (SqliteException e)

@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
@@ -37,7 +36,7 @@ sealed class BlobFolder : IBlobStore, IDisposable
     long? _countedAt;
     TimeSpan _countAfter;
     BlobStaging? _staging;
-    volatile bool _mayStage, _usesSegments, _lendsReserve;
+    volatile bool _usesSegments, _lendsReserve;
 
     /// <param name="root">The folder; created if missing.</param>
     /// <param name="reserveBytes">Disk space to leave free; null for <see cref="ReserveBytes"/>.</param>
@@ -69,7 +68,7 @@ sealed class BlobFolder : IBlobStore, IDisposable
     /// <summary>A loan leaves room for the indexes, which deleting needs.</summary>
     long KeptBytes => _lendsReserve ? _metadataReserveBytes + (_reserveBytes / 16) : _reserveBytes;
 
-    BlobStaging? Staging => _mayStage && _staging is { HasFailed: false } staging ? staging : null;
+    BlobStaging? Staging => _staging is { HasFailed: false } staging ? staging : null;
 
     /// <summary>Restores the blobs that only the journal has kept. Call it before any other use.</summary>
     /// <param name="time">Schedules the checkpoints.</param>
@@ -82,12 +81,9 @@ sealed class BlobFolder : IBlobStore, IDisposable
         return !_staging.HasFailed;
     }
 
-    /// <summary>Starts to write the formats of a chain level, once earlier programs refuse the node's data.</summary>
-    internal void OnLevel(int level)
-    {
-        if (level >= ChainLevel.Safety)
-            (_mayStage, _usesSegments) = (true, CanPunchHoles());
-    }
+    /// <summary>From now on, full blocks go into segments if the disk can punch holes. Segments are always read.
+    /// The node's journal must record the floor before the first block, to lock out programs that do not.</summary>
+    internal void UseSegments() => _usesSegments = CanPunchHoles();
 
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
         => BlobPack.HasHash(hash, data.Span) ? PutAsync(hash, data, isReadSoon: false) : throw Mismatch(hash);

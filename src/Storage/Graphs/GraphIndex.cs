@@ -3,6 +3,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Indexes;
+using QuilActors.Storage.Migrations;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -43,15 +44,15 @@ sealed class GraphIndex(string folder) : IDisposable
             or raw.SQLITE_READONLY,
     };
 
-    /// <summary>Deletes the files of an index, also the one file of all shards that earlier versions had.</summary>
+    /// <summary>Deletes the files of an index.</summary>
     /// <param name="kept">The shards whose files are kept.</param>
     public static void Delete(string folder, ShardPlacement? kept = null)
     {
         var names = kept?.Numbers.Select(NameOf).ToHashSet() ?? [];
-        foreach (var file in Directory.CreateDirectory(folder).GetFiles().Where(file
-            => file.Name.StartsWith("shard-", StringComparison.Ordinal)
-                ? !names.Contains(Path.ChangeExtension(file.Name, ".db"))
-                : file.Name.StartsWith("graphs.db", StringComparison.Ordinal)))
+        var files = Directory.CreateDirectory(folder);
+        SingleGraphIndex.Delete(files);
+        foreach (var file in files.GetFiles("shard-*")
+            .Where(file => !names.Contains(Path.ChangeExtension(file.Name, ".db"))))
             file.Delete();
     }
 

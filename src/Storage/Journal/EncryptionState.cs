@@ -38,7 +38,7 @@ sealed record EncryptionState(bool IsOn, bool IsComplete, byte[] Fingerprint)
     public async Task WriteAsync(JournalDatabase database)
     {
         if (IsOn)
-            await database.RequireLevel(ChainLevel.Safety);
+            await database.RequireLevel(ChainLevel.Floor);
         await database.Snapshots.Save(new(Id, 0, 0, [Convert.ToByte(IsOn), Convert.ToByte(IsComplete), .. Fingerprint],
             SnapshotKeySlots.CanonicalBinary, Manifest));
     }

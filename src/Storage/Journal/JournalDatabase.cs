@@ -66,9 +66,6 @@ abstract class JournalDatabase
     /// <exception cref="JournalFaultException">It could not be stored.</exception>
     internal virtual Task RequireLevel(int level) => Task.CompletedTask;
 
-    /// <summary>The highest level that was passed to <see cref="RequireLevel"/>.</summary>
-    internal virtual Task<int> RequiredLevel() => Task.FromResult(0);
-
     /// <summary>Rewrites the tables, so that their files keep nothing of deleted or updated rows.</summary>
     internal virtual Task Vacuum(CancellationToken cancel) => Task.CompletedTask;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using LinqToDB;
 using LinqToDB.DataProvider.SQLite;
 using Microsoft.Data.Sqlite;
+using QuilActors.Storage.Migrations;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Journal;
@@ -22,9 +23,6 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     /// <summary>How long truncating the write-ahead log may block writers.</summary>
     const int TruncateMillisecondsMax = 100;
-
-    /// <summary>The free space at which a file without incremental vacuum gets a full VACUUM.</summary>
-    const long RewriteBytesMin = 64 << 20;
 
     /// <summary>The minimum interval between vacuums, since a busy journal reuses free pages at once.</summary>
     static readonly TimeSpan ShrinkEvery = TimeSpan.FromSeconds(10);
@@ -62,7 +60,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
             _keeper.Open();
             _check.RunOrDefer(_keeper, checkedBytesMax);
             SqliteSchema.Migrate(_keeper, path);
-            Rewrite();
+            SqliteMigrations.EnableAutoVacuum(_keeper);
             Appender = new SqliteAppender(_keeper, _writeLock);
         }
         catch (Exception e) when ((e is SqliteException own ? Typed(own) : e) is JournalFaultException fault)
@@ -100,9 +98,6 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         SqliteSchema.RequireLevel(own, level);
         return true;
     });
-
-    internal override Task<int> RequiredLevel()
-        => Use(static connection => Task.FromResult(SqliteSchema.RequiredLevel((SqliteConnection)connection)));
 
     internal override Task Vacuum(CancellationToken cancel) => Use(async connection =>
     {
@@ -253,24 +248,6 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         {
             await connection.DisposeAsync();
             throw;
-        }
-    }
-
-    // Files from the first releases lack auto-vacuum. One full VACUUM turns it on.
-    void Rewrite()
-    {
-        long Ask(string pragma) => Convert.ToInt64(
-            SqliteSchema.Scalar(_keeper, "PRAGMA " + pragma), CultureInfo.InvariantCulture);
-        var unused = Ask("freelist_count");
-        if (Ask("auto_vacuum") != 0 || unused * Ask("page_size") < RewriteBytesMin || unused < Ask("page_count") / 2)
-            return;
-        try
-        {
-            SqliteSchema.Execute(_keeper, "PRAGMA auto_vacuum=INCREMENTAL; VACUUM");
-        }
-        catch (SqliteException)
-        {
-            // Not enough space for the copy; the file is unchanged.
         }
     }
 

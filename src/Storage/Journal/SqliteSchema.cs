@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Storage.Migrations;
 
 namespace QuilActors.Storage.Journal;
 
@@ -67,20 +68,12 @@ static class SqliteSchema
           PRIMARY KEY(shard_id, producer));
         """;
 
-    // The first release kept the last second of events in a separate table. External readers use the view over both.
+    // A start empties this table into the journal, and nothing adds to it. External readers use the view over both.
     const string Tail = $"""
         CREATE TABLE journal_tail(
           ordering INTEGER PRIMARY KEY NOT NULL,
           {EventColumns});
         CREATE VIEW journal_all AS SELECT * FROM journal UNION ALL SELECT * FROM journal_tail;
-        """;
-
-    const string FoldTail = """
-        INSERT INTO journal(ordering, deleted, persistence_id, sequence_number, created, message, identifier, manifest,
-          writer_uuid)
-        SELECT ordering, deleted, persistence_id, sequence_number, created, message, identifier, manifest, writer_uuid
-        FROM journal_tail;
-        DELETE FROM journal_tail;
         """;
 
     // No query uses these indexes of the default mapping, and each costs a page write per deleted event.
@@ -108,8 +101,8 @@ static class SqliteSchema
             Execute(connection, string.Create(CultureInfo.InvariantCulture,
                 $"BEGIN IMMEDIATE; {missing} PRAGMA user_version={Version}; COMMIT"));
         }
-        else if (Scalar(connection, "SELECT 1 FROM journal_tail LIMIT 1") is not null)
-            Execute(connection, $"BEGIN IMMEDIATE; {FoldTail} COMMIT");
+        else
+            SqliteMigrations.FoldTail(connection);
         Execute(connection, DropIndexes);
     }
 
@@ -118,9 +111,6 @@ static class SqliteSchema
         if (Scalar(connection, "PRAGMA user_version") is long version && version < VersionAt(level))
             Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA user_version={VersionAt(level)}"));
     }
-
-    public static int RequiredLevel(SqliteConnection connection)
-        => (int)(long)Scalar(connection, "PRAGMA user_version")! - VersionAt(0);
 
     static int VersionAt(int level) => Version + level - ChainLevel.Initial;
 

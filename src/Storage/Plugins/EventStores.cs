@@ -98,7 +98,7 @@ sealed class EventStores : IExtension
                 ? "it is encrypted; name the node with --node instead of --file"
                 : "it is damaged, or was encrypted with another node key");
         }
-        // The first release let event adapters append a hint to the manifest.
+        // A stored manifest may end with an event adapter's hint.
         if (manifest.IndexOf('|', StringComparison.Ordinal) is >= 0 and var mark)
             manifest = manifest[..mark];
         IEventCodec? codec;

@@ -13,7 +13,7 @@ static class PostgresSchema
     public const string EpochSetting = "quil.epoch";
 
     // A writer locks the lease row until its transaction ends. That blocks a takeover but not a renewal, which changes
-    // no key. Sessions without an epoch belong to the first release, which checks the lease itself.
+    // no key. Sessions without an epoch are not checked here.
     const string Guard = $"""
         CREATE OR REPLACE FUNCTION journal_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
         DECLARE
@@ -77,7 +77,7 @@ static class PostgresSchema
     /// <summary>The session setting with the highest chain level that the program supports.</summary>
     public const string LevelSetting = "quil.level";
 
-    // Every writer needs a lease, so refusing leases locks out older programs, including those from before levels.
+    // Every writer needs a lease, so refusing leases locks out the programs of a lower level, or of none.
     const string LevelGuard = $"""
         CREATE TABLE IF NOT EXISTS chain_level(level INTEGER PRIMARY KEY);
         CREATE OR REPLACE FUNCTION level_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$

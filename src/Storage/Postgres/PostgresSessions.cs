@@ -84,9 +84,6 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         return await add.ExecuteNonQueryAsync();
     });
 
-    internal override async Task<int> RequiredLevel()
-        => await Run(static connection => connection.Scalar("SELECT max(level) FROM chain_level")) as int? ?? 0;
-
     internal override Task Vacuum(CancellationToken cancel) => PostgresVacuum.RunAsync(this, cancel);
 
     // The plugin locks a deletion's last row before the earlier ones, so two deletions in one stream can deadlock.

@@ -27,7 +27,7 @@ public sealed class SimNetwork
     /// <summary>Datagrams sent, delivered and lost for whatever reason.</summary>
     public NetCounts Counts { get; } = new();
 
-    /// <summary>False for a node whose transport is like that of release 0.6.0. Set it before nodes start.</summary>
+    /// <summary>False for a node whose transport has only streams. Set it before nodes start.</summary>
     internal Func<SimNode, bool> HasBlockLinks { get; set; } = static _ => true;
 
     /// <summary>Sees each record that a node sends on a block link, and returns the bytes that travel instead.

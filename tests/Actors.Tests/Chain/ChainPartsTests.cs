@@ -1,6 +1,7 @@
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Migrations;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
@@ -178,7 +179,7 @@ public sealed class ChainPartsTests
         writer.U64(8);
         writer.U32(9);
         writer.U128(10);
-        var codec = new LegacyEventCodec<EmissionComputed>("old", EmissionComputed.ReadFirst);
+        var codec = EarlierChainEvents.Codecs.Single(one => one.Manifest == "qa.emission.computed/1");
         var read = (EmissionComputed)codec.Decode(output.WrittenSpan);
         Assert.Equal(new ProverReward(Fill(1), 6, 7, 8, 9, 10), read.Reward.Provers.Single());
         Assert.False(codec.Handles(read));

@@ -42,7 +42,7 @@ static class BinaryFormats
     public static Dictionary<string, BinaryFormat> All { get; } = new(Events().Concat(MarketRequests()).ToDictionary())
     {
         ["account.key"] = Of(bytes => new AccountKey(bytes).PublicKey),
-        ["app.object-list"] = Of(bytes => ObjectList.Decode(bytes), ObjectList.Encode),
+        ["app.object-list"] = Of(bytes => ObjectList.Decode(bytes), CompressedList.Encode),
         ["app.object-list/2"] = Of(bytes => ObjectList.Decode(bytes), ObjectList.EncodePlain),
         ["atom.block"] = Of(bytes => BlockBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),
         ["atom.bucket"] = Of(bytes => BucketBody.TryRead(bytes, out var body) ? body : null, body => body.ToArray()),

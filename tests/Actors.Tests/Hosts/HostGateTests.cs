@@ -31,7 +31,7 @@ public sealed class HostGateTests : VirtualTest
         var (key, honest) = ($"{draft}{SharedContent.ListFolder}0000", new ListedObject($"{draft}data/0000", 1, false));
         byte[][] lies =
         [
-            ObjectList.Encode([honest]), ObjectList.EncodePlain([honest])[..^1],
+            Formats.CompressedList.Encode([honest]), ObjectList.EncodePlain([honest])[..^1],
             ObjectList.EncodePlain([honest with { Key = honest.Key.PadRight(ObjectList.KeyBytesMax, '0') }]),
             ObjectList.EncodePlain([honest with { Key = "files/a" }]),
         ];

@@ -50,7 +50,6 @@ public sealed class ActorVerbTests : IAsyncLifetime
 
     [Theory]
     [InlineData("show")]
-    [InlineData("inspect")]
     [InlineData("state")]
     [InlineData("tree")]
     [InlineData("ls")]

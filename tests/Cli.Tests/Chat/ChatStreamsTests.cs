@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Comms;
 using QuilActors.Cli.Tests.Up;
+using QuilActors.Host.Migrations;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
@@ -14,22 +14,20 @@ namespace QuilActors.Cli.Tests.Chat;
 public sealed class ChatStreamsTests
 {
     [Fact]
-    public async Task Released_chats_are_renamed_after_the_upgrade_and_still_decrypt()
+    public async Task Released_chats_are_renamed_and_still_decrypt()
     {
         using var home = ReleasedHome.Second("sqlite");
         await using var store = SqliteStore.Open(home.PathOf("n1/data/journal.db"));
         await using var slots = new KeySlotFile(home.PathOf("n1/data/keyslots.db"));
         var key = await Keystore.OpenAsync(slots, SecretFile.ReadKey(home.PathOf("n1/node.key")), null);
         var (vault, database) = (new Vault(slots, key, RandomNumberGenerator.GetBytes), store.Database);
-        Assert.False((await ChatStreams.HideAsync(vault, database, ChainLevel.Safety, Assert.Fail)).HidesNames);
         var names = await NamedStreamsAsync(database);
         Assert.Equal(4, names.Count);
 
         // As if an earlier start had crashed between the journal and the key slots.
         await new StreamRenaming("comms", id => id == names[0] ? HiddenStream.IdOf(vault.MasterKey.Span, id) : null)
             .RunAsync(database, new SnapshotKeySlots(database.Snapshots));
-        await database.RequireLevel(ChainLevel.Resilience);
-        vault = await ChatStreams.HideAsync(vault, database, ChainLevel.Initial, _ => { });
+        await ChatStreams.HideAsync(vault, database, _ => { });
 
         Assert.Empty(await NamedStreamsAsync(database));
         foreach (var name in names)
@@ -42,9 +40,7 @@ public sealed class ChatStreamsTests
             Assert.Null(await slots.Read(name));
         }
 
-        await using var imported = SqliteStore.Open(home.PathOf("imported.db"));
-        vault = vault with { HidesNames = false };
-        Assert.True((await ChatStreams.HideAsync(vault, imported.Database, ChainLevel.Initial, _ => { })).HidesNames);
+        await ChatStreams.HideAsync(vault, database, Assert.Fail);
     }
 
     [PostgresFact]
@@ -60,7 +56,7 @@ public sealed class ChatStreamsTests
         await slots.Write(Name, [2]);
 
         var vault = new Vault(slots, new byte[32], RandomNumberGenerator.GetBytes);
-        await ChatStreams.HideAsync(vault, database, ChainLevel.Resilience, _ => { });
+        await ChatStreams.HideAsync(vault, database, _ => { });
         Assert.Equal((0, 7), (await database.Journal.Highest(Name), await database.Journal.Highest(Id)));
         Assert.Equal([null, [2]], await Task.WhenAll(slots.Read(Name), slots.Read(Id)));
     }

@@ -88,16 +88,16 @@ public sealed class EncryptionCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_released_home_is_converted_after_its_upgrade_and_stays_encrypted_on_a_new_disk()
+    public async Task A_released_home_is_converted_at_once_and_stays_encrypted_on_a_new_disk()
     {
         using var released = ReleasedHome.Third();
         DevnetSetup.Prepare(new(_home = released.Folder, 1, 8600));
         var before = await MustAsync("journal", "export");
-        Assert.Contains("quil upgrade finish", (await RunAsync("encryption", "enable")).Error);
-        await UseAsync(database => database.RequireLevel(ChainLevel.Safety));
         Assert.Matches("n1 +plain", await MustAsync("encryption", "status"));
         Assert.Matches("n1 +encrypted", await MustAsync("encryption", "enable"));
         Assert.Equal(before, await MustAsync("journal", "export"));
+        await UseAsync(async database
+            => Assert.Equal(ChainLevel.Floor + 1L, await database.Use(one => one.Scalar("PRAGMA user_version"))));
 
         Directory.Delete(released.PathOf("n1/data"), recursive: true);
         await WriteAsync(1);

@@ -2,7 +2,6 @@ using QuilActors.Crypto.Files;
 using QuilActors.Host.Backup;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Shared.JournalTck;
@@ -84,7 +83,7 @@ public sealed class BackupTests : BackupFixture
     public async Task A_damaged_record_header_is_noted(string file)
     {
         var (node, full) = (await FillAsync("n1"), Bytes(3, 1 << 20));
-        node.Blobs.OnLevel(ChainLevel.Safety);
+        node.Blobs.UseSegments();
         await node.Blobs.PutAsync(Hash(full), full);
         await CloseAsync();
         Flip(At($"home/n1/data/blobs/{file}"), 20);

@@ -1,6 +1,5 @@
 using QuilActors.Host.Backup;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
@@ -75,14 +74,9 @@ public sealed class IncrementalBackupTests(ITestOutputHelper output) : BackupFix
     }
 
     [Fact]
-    public async Task Another_network_and_an_unfinished_upgrade_are_refused()
+    public async Task Another_network_is_refused()
     {
         var manifest = await BeginAsync(1);
-        var genesis = GenesisSetup.Read(At("home/genesis.json")) with { Level = ChainLevel.Safety };
-        File.WriteAllText(At("home/genesis.json"), GenesisFile.ToJson(genesis));
-        await _node.Database.Use(one => one.Scalar("PRAGMA user_version=6"));
-        Assert.Contains("0.4.0", (await Assert.ThrowsAsync<SetupException>(ReplaceBackupAsync)).Message);
-
         (manifest with { Network = "other" }).Write(At("backup"));
         Assert.Contains("another network", (await Assert.ThrowsAsync<SetupException>(ReplaceBackupAsync)).Message);
         Assert.Equal(2, Directory.GetFileSystemEntries(Root).Length);

@@ -13,26 +13,32 @@ public sealed class SmallWriteTests : IDisposable
 
     public void Dispose() => FileTree.Delete(_folder);
 
-    [Theory, InlineData(true), InlineData(false)]
-    public void Tags_make_only_their_blocks_dirty_and_with_cuts_their_replay_fetches_nothing(bool logsCuts)
+    [Fact]
+    public void Tags_make_only_their_blocks_dirty_and_their_replay_fetches_nothing()
     {
-        var songs = Enumerable.Range(0, Songs).Select(song => _volume.Add($"{song}", SongBytes)).ToList();
-        _volume.Snapshot();
-        _volume.Store.Editor.LogsCuts = logsCuts;
-        foreach (var song in songs)
-        {
-            _volume.Primary.Files.Write(song, 10, "Artist=Somebody"u8);
-            _volume.Primary.Files.Write(song, 700_000, "Album=Something"u8);
-            _volume.Primary.Files.Truncate(song, SongBytes - 10_000);
-        }
+        var songs = AddSongs(Songs, SongBytes);
+        Tag(_volume.Primary, songs);
         _volume.Commit();
 
         var restored = _volume.Restore();
 
-        Assert.Equal(!logsCuts, _volume.Fetched.Count > 0);
+        Assert.Empty(_volume.Fetched);
         Assert.Equal(3 * Songs * Block, restored.Store.LocalBytes);
         Assert.Equal(3 * Songs * Block, _volume.Store.LocalBytes - (_volume.Store.Extents.PresentBlocks * Block));
         Assert.Equal(MemoryVolume.Describe(_volume.Primary.Tree), MemoryVolume.Describe(restored.Tree));
+    }
+
+    [Fact]
+    public void A_log_without_cuts_fetches_what_it_changes_and_makes_only_those_blocks_dirty()
+    {
+        var songs = AddSongs(Songs, SongBytes);
+        var tagged = _volume.CommitWithoutCuts(volume => Tag(volume, songs));
+
+        var restored = _volume.Restore();
+
+        Assert.NotEmpty(_volume.Fetched);
+        Assert.Equal(3 * Songs * Block, restored.Store.LocalBytes);
+        Assert.Equal(MemoryVolume.Describe(tagged.Tree), MemoryVolume.Describe(restored.Tree));
     }
 
     [Fact]
@@ -159,19 +165,19 @@ public sealed class SmallWriteTests : IDisposable
     public void A_replay_gives_up_what_it_has_cached_before_it_runs_out_of_room()
     {
         const long total = 1L << 30, room = 12 << 20;
-        var songs = Enumerable.Range(0, 6).Select(song => _volume.Add($"{song}", RecordChunk.FullBytes)).ToList();
-        _volume.Snapshot();
-        _volume.Store.Editor.LogsCuts = false;
-        for (var offset = 0; offset < 3 * Block; offset += Block)
-            songs.ForEach(song => _volume.Primary.Files.Write(song, (2 << 20) + offset, "tag"u8));
-        _volume.Commit();
+        var songs = AddSongs(6, RecordChunk.FullBytes);
+        var tagged = _volume.CommitWithoutCuts(volume =>
+        {
+            for (var offset = 0; offset < 3 * Block; offset += Block)
+                songs.ForEach(song => volume.Files.Write(volume.Store.Find(song)!, (2 << 20) + offset, "tag"u8));
+        });
         var (free, most) = (DiskPolicy.ReserveOf(DiskUse.NewData, total) + room, 0L);
         LocalCopy copy = null!;
         copy = new(_folder, isLogged: false) { Fetch = _volume.Fetch, DiskOf = Measure };
 
         _volume.Replay(records => copy.Replay(records));
 
-        Assert.Equal(_volume.Store.Settle(), copy.Settle());
+        Assert.Equal(tagged.Store.Settle(), copy.Settle());
         Assert.InRange(most, room, room + RecordChunk.BytesMax);
 
         (long, long) Measure(string folder)
@@ -179,5 +185,23 @@ public sealed class SmallWriteTests : IDisposable
             most = Math.Max(most, copy.Store.LocalBytes);
             return (free - copy.Store.LocalBytes, total);
         }
+    }
+
+    static void Tag(MemoryVolume volume, List<long> songs)
+    {
+        foreach (var song in songs.Select(id => volume.Store.Find(id)!))
+        {
+            volume.Files.Write(song, 10, "Artist=Somebody"u8);
+            volume.Files.Write(song, 700_000, "Album=Something"u8);
+            volume.Files.Truncate(song, SongBytes - 10_000);
+        }
+    }
+
+    /// <returns>Their inodes, which a snapshot has made extents.</returns>
+    List<long> AddSongs(int count, int bytes)
+    {
+        var songs = Enumerable.Range(0, count).Select(song => _volume.Add($"{song}", bytes).Id).ToList();
+        _volume.Snapshot();
+        return songs;
     }
 }

@@ -9,7 +9,7 @@ sealed class StoredVolume
     readonly RecordChunk _codec = new();
     readonly Random _random = new(1);
 
-    public StoredVolume() => (Store.Extents.Fetch, Store.Editor.LogsCuts) = (Fetch, true);
+    public StoredVolume() => Store.Extents.Fetch = Fetch;
 
     public MemoryVolume Primary { get; } = new();
 
@@ -50,6 +50,18 @@ sealed class StoredVolume
             foreach (var (inode, from, length) in indexes ? writes.Ranges() : [])
                 matcher.Index(source, writes, inode, from, length);
         }
+    }
+
+    /// <summary>Appends a batch of differences without cuts, which only a copy without extents logs.</summary>
+    /// <returns>That copy. The primary does not get the change.</returns>
+    public MemoryVolume CommitWithoutCuts(Action<MemoryVolume> change)
+    {
+        var plain = new MemoryVolume();
+        foreach (var (_, chunk) in Objects.Where(one => one.Key.StartsWith("batch/", StringComparison.Ordinal)))
+            plain.Store.Replay(_codec.Decode(chunk).ToArray());
+        change(plain);
+        History.Add(_codec.Encode(plain.TakeBatch().Records).ToArray());
+        return plain;
     }
 
     public void Snapshot(bool indexes = true)

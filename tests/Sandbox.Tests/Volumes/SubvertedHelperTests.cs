@@ -53,7 +53,10 @@ public sealed class SubvertedHelperTests
         var list = (await Confined(() => chunk).BeginSnapshotAsync()).Read(SnapshotPart.List, "db/");
         Assert.Equal(chunk, (await list.ReadAsync()).ToArray());
 
-        chunk = ObjectList.Encode([new("db/a", 1, false)]);
+        var packed = new byte[100];
+        Assert.True(System.IO.Compression.BrotliEncoder.TryCompress(chunk.AsSpan(1), packed, out var length));
+        chunk = [1, 0, 0, 0, (byte)(chunk.Length - 1), .. packed[..length]];
+        Assert.Single(ObjectList.Decode(chunk));
 
         await Assert.ThrowsAsync<DatabaseException>(list.ReadAsync);
     }

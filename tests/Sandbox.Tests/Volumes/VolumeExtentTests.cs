@@ -24,7 +24,7 @@ public sealed class VolumeExtentTests : IDisposable
         {
             Change(15);
             var (start, restored) = (_log.Count, new MemoryVolume());
-            var manifest = Snapshot(() => Change(_random.Next(8) / 6));
+            var manifest = Snapshot(() => Change(_random.Next(8) / 6, mayLackCuts: false));
             restored.Store.Extents.Fetch = key => _objects[key];
             restored.Store.Extents.ShouldCache = _ => _random.Next(2) == 0;
 
@@ -97,15 +97,16 @@ public sealed class VolumeExtentTests : IDisposable
         => [.. store.Extents.Objects.Values.SelectMany(one => one.Extents)];
 
     /// <summary>Makes a batch, indexes it, and evicts some extents.</summary>
-    void Change(int steps)
+    void Change(int steps, bool mayLackCuts = true)
     {
         if (steps == 0)
             return;
-        _primary.Store.Editor.LogsCuts = _random.Next(3) > 0;
+        // The model has no extents, so its log has no cuts, as stored histories may.
+        var (writer, follower) = _random.Next(3) > 0 || !mayLackCuts ? (_primary, _model) : (_model, _primary);
         for (var step = 0; step < steps; step++)
-            _primary.ChangeRandomly(_random);
-        _log.Add(_primary.TakeBatch().Records);
-        _model.Store.Replay(_log[^1]);
+            writer.ChangeRandomly(_random);
+        _log.Add(writer.TakeBatch().Records);
+        follower.Store.Replay(_log[^1]);
         var (source, matcher) = (new ExtentObject($"batch{_log.Count}", _log.Count), new ExtentMatcher(_primary.Store));
         foreach (var (inode, from, length) in _log[^1] is [] ? [] : Store(source.Key, _log[^1]).Ranges())
             matcher.Index(source, _objects[source.Key], inode, from, length);

@@ -161,7 +161,7 @@ public sealed class VolumeStoreTests
     }
 
     [Fact]
-    public void Extended_attributes_are_bounded_and_wait_for_the_upgrade()
+    public void Extended_attributes_are_bounded()
     {
         var file = _volume.AddFile("file");
         _volume.TakeBatch();
@@ -169,8 +169,6 @@ public sealed class VolumeStoreTests
         Assert.Equal(FileError.NoSpace, Files.SetExtended(file, "user.a", new('x', 1 << 16)));
         Files.Quota = Files.Quota with { Files = 2 };
         Assert.Equal(FileError.NoSpace, Files.SetExtended(file, "user.a", new('x', 600)));
-        Files.KeepsExtended = false;
-        Assert.Equal(FileError.NotSupported, Files.SetExtended(file, "user.a", ""));
         Assert.Empty(_volume.TakeBatch().Records);
     }
 

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Indexes;
@@ -103,7 +102,7 @@ public sealed class BlobIndexTests : IDisposable
     {
         var store = new BlobFolder(
             _root, Unsynced with { OpenIndexes = folder => isIndexed ? IndexesIn(folder) : IndexStore.InMemory });
-        store.OnLevel(ChainLevel.Safety);
+        store.UseSegments();
         return store;
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using QuilActors.Crypto.Files;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
@@ -100,11 +99,11 @@ public sealed class BlobSegmentsTests : IDisposable
     }
 
     [Theory]
-    [InlineData(ChainLevel.Safety - 1, true)]
-    [InlineData(ChainLevel.Safety, false)]
-    public async Task Below_the_level_or_without_holes_a_block_gets_a_file_and_keeps_it(int level, bool hasHoles)
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task Without_segments_or_holes_a_block_gets_a_file_and_keeps_it(bool usesSegments, bool hasHoles)
     {
-        using (var store = Open(_root, Unsynced with { TryPunchHole = (_, _, _) => hasHoles }, level))
+        using (var store = Open(_root, Unsynced with { TryPunchHole = (_, _, _) => hasHoles }, usesSegments))
             await PutAsync(store, Block(0));
         using var later = Open(_root, Unsynced);
         await PutAsync(later, Block(0));
@@ -224,7 +223,7 @@ public sealed class BlobSegmentsTests : IDisposable
         try
         {
             using var store = new BlobFolder(_root, reserveBytes: -(64 << 20));
-            store.OnLevel(ChainLevel.Safety);
+            store.UseSegments();
             await PutAsync(store, Block(0), Block(1), Block(2));
             var full = await Assert.ThrowsAsync<BlobStoreException>(() => PutAsync(store, Block(3)));
             Assert.Equal(BlobFault.DiskFull, full.Fault);
@@ -269,10 +268,11 @@ public sealed class BlobSegmentsTests : IDisposable
         return images;
     }
 
-    static BlobFolder Open(string folder, BlobDisk disk, int level = ChainLevel.Safety)
+    static BlobFolder Open(string folder, BlobDisk disk, bool usesSegments = true)
     {
         var store = new BlobFolder(folder, disk);
-        store.OnLevel(level);
+        if (usesSegments)
+            store.UseSegments();
         return store;
     }
 

@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
@@ -70,15 +69,13 @@ public sealed class BlobStagingTests : IDisposable
     }
 
     [Fact]
-    public async Task Staging_needs_the_level_and_may_take_half_of_the_reserve()
+    public async Task Staging_needs_the_journal_and_may_take_half_of_the_reserve()
     {
         using var journal = new SqliteFile(Path.Combine(_root, "journal.db"), 0);
         using var folder = new BlobFolder(_root, reserveBytes: new DriveInfo(_root).AvailableFreeSpace * 3 / 2);
         IBlobStore store = folder;
-        await folder.RecoverAsync(journal.Appender.Blobs);
-        folder.OnLevel(ChainLevel.Safety - 1);
         Assert.False(store.CanStage);
-        folder.OnLevel(ChainLevel.Safety);
+        await folder.RecoverAsync(journal.Appender.Blobs);
 
         var full = await Assert.ThrowsAsync<BlobStoreException>(async () => await store.StageAsync([Blob(1)]));
         Assert.Equal(BlobFault.DiskFull, full.Fault);

@@ -81,42 +81,4 @@ public sealed class CatalogTests : IDisposable
         Assert.Contains(await ((IJournalCatalog)store.Journal).Check(),
             fault => fault.Contains("by_time", StringComparison.Ordinal));
     }
-
-    [Fact]
-    public async Task Events_of_the_old_table_are_read_stream_by_stream_without_deleted_ones()
-    {
-        using (var connection = new SqliteConnection($"Data Source={_folder.File};Pooling=False"))
-        {
-            connection.Open();
-            using var command = connection.CreateCommand();
-            command.CommandText = """
-                CREATE TABLE event_journal(ordering INTEGER PRIMARY KEY AUTOINCREMENT NOT NULL,
-                  persistence_id VARCHAR(255) NOT NULL, sequence_nr INTEGER(8) NOT NULL,
-                  is_deleted INTEGER(1) NOT NULL, manifest VARCHAR(255) NULL, timestamp INTEGER NOT NULL,
-                  payload BLOB NOT NULL, tags VARCHAR(2000) NULL, serializer_id INTEGER(4),
-                  UNIQUE (persistence_id, sequence_nr));
-                INSERT INTO event_journal(persistence_id, sequence_nr, is_deleted, manifest, timestamp, payload, tags,
-                  serializer_id) VALUES('b', 1, 0, 'S', 50, x'6869', ';red;blue;', 1002),
-                  ('a', 1, 1, 'S', 40, x'00', NULL, 1), ('a', 2, 0, NULL, 60, x'01', NULL, NULL);
-                """;
-            command.ExecuteNonQuery();
-        }
-        var read = new List<(string Id, JournalRow Row)>();
-        await foreach (var one in EventJournalTable.ReadAsync(_folder.File, CancellationToken.None))
-            read.Add(one);
-        Assert.Equal(["a 2 60 01 0 ", "b 1 50 6869 1002 S"], read.Select(one => $"{one.Id} {one.Row.SequenceNumber} "
-            + $"{one.Row.Created} {Convert.ToHexString(one.Row.Message)} {one.Row.Identifier} {one.Row.Manifest}"));
-        Assert.Equal(["red", "blue"], read[1].Row.Tags!);
-    }
-
-    [Fact]
-    public async Task A_file_without_the_old_table_is_a_typed_fault()
-    {
-        await SqliteStore.Open(_folder.File).DisposeAsync();
-        await Assert.ThrowsAsync<JournalFaultException>(async () =>
-        {
-            await foreach (var _ in EventJournalTable.ReadAsync(_folder.File, CancellationToken.None))
-                Assert.Fail("there is no event");
-        });
-    }
 }

@@ -45,7 +45,7 @@ sealed class JournalExport(ActorSystem system, JournalDesk desk)
     }
 
     /// <summary>An event as a record.</summary>
-    public static JournalRecord RecordOf(string id, JournalRow row) => new()
+    static JournalRecord RecordOf(string id, JournalRow row) => new()
     {
         Id = id,
         Number = row.SequenceNumber,

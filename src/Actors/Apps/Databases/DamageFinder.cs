@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
@@ -50,7 +49,7 @@ sealed class DamageFinder : ReceiveActor, IWithTimers
             return;
         (_isBusy, _isDue) = (true, false);
         Background.Pipe(SearchAsync, Self, success: () => new Searched(IsComplete: true),
-            failure: fault => new Searched(IsComplete: fault is Refusal { Code: Refusal.NoAction }));
+            failure: _ => new Searched(IsComplete: false));
     }
 
     async Task SearchAsync()

@@ -425,7 +425,7 @@ sealed class DatabaseActor : ReceiveActor, IWithTimers, IInspectable, IHasBriefT
         using var snapshot = _snapshot!;
         _snapshot = null;
         // After any other failure, a finished upload can still be committed.
-        if (ended.Fault is null or Refusal { Code: AppCalls.Conflict or Refusal.NoAction })
+        if (ended.Fault is null or Refusal { Code: AppCalls.Conflict })
             _volume?.EndSnapshot();
         if (ended.Fault is DatabaseException fault && !snapshot.IsCancellationRequested)
             Fail(fault);

@@ -38,10 +38,10 @@ sealed class DatabaseCollector : ReceiveActor, IWithTimers
         Self.Tell(new Stepped(null));
     }
 
-    /// <summary>A leader of an earlier release has no databases, and an outage is reported elsewhere.</summary>
+    /// <summary>An outage is reported elsewhere.</summary>
     Stepped Fail(Exception fault)
     {
-        if (fault is not (OperationCanceledException or Refusal { Code: Refusal.NoAction or Refusal.Unavailable }))
+        if (fault is not (OperationCanceledException or Refusal { Code: Refusal.Unavailable }))
             _scope.System.Log.Warning("the expired history of a database was not deleted: {0}", fault.Message);
         return new(null);
     }
@@ -68,10 +68,8 @@ sealed class DatabaseCollector : ReceiveActor, IWithTimers
             }
         }
         var from = garbage.Next ?? step.From;
-        // A leader of 0.6.0 repeats its first page.
-        if (databases.Count == DatabaseDeletions.ClaimsMax && databases.Max(static one => one.Key) is var last
-            && last > step.After)
-            return new(from, last, hasDeleted);
+        if (databases.Count == DatabaseDeletions.ClaimsMax)
+            return new(from, databases.Max(static one => one.Key), hasDeleted);
         return garbage.Next is not null || hasDeleted ? new(from) : null;
     }
 

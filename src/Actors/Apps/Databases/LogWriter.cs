@@ -90,14 +90,14 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
     public async Task<UploadedSnapshot> UploadSnapshotAsync(
         DatabaseRow database, SnapshotSource source, SnapshotAdmission admit)
     {
-        var deletion = await TryRecordDeletionAsync(database);
-        var prefix = deletion?.Import ?? NewPrefix(database, DatabaseObjects.Snapshot, database.Head.Sequence);
+        var deletion = await store.CallToolAsync<DatabaseDeletion>(
+            DatabaseToolCalls.BeginSnapshot(lease, database.Head.Sequence));
         try
         {
-            var content = await admit(() => source(store, prefix));
+            var content = await admit(() => source(store, deletion.Import!));
             return new(content.Into(database.SnapshotOf(content.Objects)), deletion);
         }
-        catch when (deletion is not null)
+        catch
         {
             await store.AbandonAsync(deletion);
             throw;
@@ -106,23 +106,9 @@ sealed class LogWriter(DatabaseStore store, DatabaseLease lease, Func<int, byte[
 
     public async Task<SnapshotRow> AddSnapshotAsync(UploadedSnapshot upload)
     {
-        await (upload.Deletion is { } deletion
-            ? store.CallToolAsync<DatabaseRow>(DatabaseToolCalls.CommitSnapshot(new(lease, deletion, upload.Row)))
-            : store.CallAsync<DatabaseRow>(DatabaseCalls.AddSnapshot(lease, upload.Row)));
+        await store.CallToolAsync<DatabaseRow>(
+            DatabaseToolCalls.CommitSnapshot(new(lease, upload.Deletion, upload.Row)));
         return upload.Row;
-    }
-
-    async Task<DatabaseDeletion?> TryRecordDeletionAsync(DatabaseRow database)
-    {
-        try
-        {
-            return await store.CallToolAsync<DatabaseDeletion>(
-                DatabaseToolCalls.BeginSnapshot(lease, database.Head.Sequence));
-        }
-        catch (Refusal older) when (older.Code == Refusal.NoAction)
-        {
-            return null;
-        }
     }
 
     /// <summary>Reads the oldest rows, as many as make one segment.</summary>

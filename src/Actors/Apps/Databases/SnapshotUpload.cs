@@ -9,8 +9,8 @@ delegate Task<SnapshotContent> SnapshotAdmission(Func<Task<SnapshotContent>> upl
 /// <summary>Uploads the content of a snapshot under a prefix.</summary>
 delegate Task<SnapshotContent> SnapshotSource(DatabaseStore store, string prefix);
 
-/// <param name="Deletion">The record that the commit cancels; null under a leader of 0.5.0.</param>
-sealed record UploadedSnapshot(SnapshotRow Row, DatabaseDeletion? Deletion);
+/// <param name="Deletion">The record that the commit cancels.</param>
+sealed record UploadedSnapshot(SnapshotRow Row, DatabaseDeletion Deletion);
 
 /// <summary>The upload of a volume's fuzzy snapshot. It can take longer than the app runs, so it belongs to the copy,
 /// and any later session commits it. It is valid as long as all changes of the copy reach the log, in order. Disposing

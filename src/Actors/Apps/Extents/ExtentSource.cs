@@ -25,7 +25,7 @@ static class ExtentSource
         return state;
     }
 
-    /// <summary>Lets a copy rebuild the dirty blocks that its disk damages. That works at every level.</summary>
+    /// <summary>Lets a copy rebuild the dirty blocks that its disk damages.</summary>
     /// <param name="target">The position of a copy that does not follow the log.</param>
     public static void ConnectHistory(IVolumeFile file, DatabaseStore store, string app, RestoreTarget target)
         => file.Extents?.History = writer => store.OnNodeAsync(own

@@ -59,7 +59,7 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>Returns a refusal instead of throwing it.</summary>
     public Task<Answer> AskAsync(Call call) => _table.AskAsync(call, cancel);
 
-    /// <summary>A refusal, as by a leader of version 0.4.0, is ignored so that it does not hide the damage.</summary>
+    /// <summary>A refusal is ignored so that it does not hide the damage.</summary>
     public Task ReportDamageAsync(RestorePlan plan) => AskAsync(DatabaseCalls.ReportDamage(plan).Idempotent());
 
     /// <summary>It also works after a cancellation. If it fails, the upload is deleted later.</summary>

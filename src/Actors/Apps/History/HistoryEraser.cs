@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -70,7 +69,8 @@ sealed class HistoryEraser(DatabaseStore store, int objectsMax)
 
     async Task<Dictionary<string, long>> FindUnusedAsync(DatabaseDeletion deletion)
     {
-        var (kept, unused) = (await ReadKeptAsync(deletion), new Dictionary<string, long>());
+        var kept = await store.CallToolAsync<KeptObjects>(DatabaseToolCalls.Kept(deletion));
+        var unused = new Dictionary<string, long>();
         var prefix = DatabaseObjects.PrefixOf(deletion.Database);
         for (var after = prefix; await store.ListAsync(prefix, after) is [.., var last] page;
             after = KeptRangeOf(last.Key)?.Before ?? last.Key)
@@ -83,18 +83,5 @@ sealed class HistoryEraser(DatabaseStore store, int objectsMax)
         return unused;
 
         ObjectRange? KeptRangeOf(string key) => kept.Ranges.FirstOrDefault(range => range.Contains(key));
-    }
-
-    async Task<KeptObjects> ReadKeptAsync(DatabaseDeletion deletion)
-    {
-        try
-        {
-            return await store.CallToolAsync<KeptObjects>(DatabaseToolCalls.Kept(deletion));
-        }
-        catch (Refusal older) when (older.Code == Refusal.NoAction && deletion.List is null)
-        {
-            // No snapshot shares objects while a member of 0.5.0 can lead.
-            return new([], []);
-        }
     }
 }

@@ -2,8 +2,8 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
-/// <summary>Holds a <see cref="HistoryRead"/> while a tool restores a state. If the lease is refused, as by a leader of
-/// version 0.4.0, the tool goes on without it.</summary>
+/// <summary>Holds a <see cref="HistoryRead"/> while a tool restores a state. If the lease is refused, the tool goes on
+/// without it.</summary>
 /// <param name="reader">Unique for each read.</param>
 sealed class HistoryReader(DatabaseStore store, string app, string reader)
 {

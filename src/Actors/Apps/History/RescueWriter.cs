@@ -7,7 +7,7 @@ enum RescueMode
 {
     None,
 
-    /// <summary>Versions up to 0.6.0 left a wrong one when an app wrote into a block that the disk had damaged. The
+    /// <summary>A log can have a wrong one where an app wrote into a block that the disk had damaged. The
     /// records are intact, so the replay has every acknowledged write.</summary>
     WrongChecksum,
 

@@ -76,9 +76,6 @@ sealed class HostRuntime
     /// <summary>The newest; null until one has been read.</summary>
     public HostAssignment? Assignment => Scope.Assignment;
 
-    /// <summary>That of the network; 0 until it is known.</summary>
-    public int Level => Assignment?.Level ?? 0;
-
     /// <summary>Ends with the reason once the host was told of its removal, and its apps have stopped.</summary>
     public Task<string> Removed => _removed.Task;
 

@@ -19,8 +19,14 @@ sealed class BatchCodec : IEventCodec
 
     public object Decode(ReadOnlySpan<byte> bytes)
         => Packing.TryUnpack(bytes, BatchDictionary.All, HypergraphLimits.BatchBytesMax, out var batch)
-            ? PlainBatchCodec.Read(batch)
+            ? Read(batch)
             : throw new InvalidDataException($"cannot decompress a batch of {bytes.Length} bytes");
+
+    /// <summary>Decodes an uncompressed batch.</summary>
+    public static Batch Read(ReadOnlySpan<byte> bytes)
+        => Batch.TryRead(bytes, out var batch, out var refusal)
+            ? batch!
+            : throw new InvalidDataException($"cannot decode a batch of {bytes.Length} bytes: {refusal}");
 }
 
 /// <summary>The codec for compressed shard snapshots. One received from another replica is stored as an
@@ -78,26 +84,6 @@ sealed class MergedSnapshotCodec : IEventCodec
     public byte[] Encode(object payload) => _page.Encode(((MergedSnapshot)payload).Page);
 
     public object Decode(ReadOnlySpan<byte> bytes) => new MergedSnapshot((ShardPast)_page.Decode(bytes));
-}
-
-/// <summary>Reads the uncompressed batches in journals of the first release.</summary>
-sealed class PlainBatchCodec : IEventCodec
-{
-    public int Identifier => 1001;
-
-    public string Manifest => "hg.batch";
-
-    public bool Handles(object payload) => false;
-
-    public byte[] Encode(object payload)
-        => throw new NotSupportedException($"the format '{Manifest}' is read-only");
-
-    public object Decode(ReadOnlySpan<byte> bytes) => Read(bytes);
-
-    public static Batch Read(ReadOnlySpan<byte> bytes)
-        => Batch.TryRead(bytes, out var batch, out var refusal)
-            ? batch!
-            : throw new InvalidDataException($"cannot decode a batch of {bytes.Length} bytes: {refusal}");
 }
 
 /// <summary>The compression dictionary for batches. Stored journals depend on it, so any change needs a new event

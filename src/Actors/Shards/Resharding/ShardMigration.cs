@@ -92,7 +92,7 @@ sealed class ShardMigration(
             parent, new GetBatches(parent, author, done + 1, ReplicationLimits.PageBytesMax));
         if (reply.Batches.Count == 0)
             throw new ReshardingException($"shard {parent} no longer has batch {done + 1}");
-        var ops = reply.Batches.SelectMany(static bytes => PlainBatchCodec.Read(bytes.Span).Ops).ToList();
+        var ops = reply.Batches.SelectMany(static bytes => BatchCodec.Read(bytes.Span).Ops).ToList();
         await CarryAsync(ops);
         _carried[parent] = _carried[parent].With(author, done + (ulong)reply.Batches.Count);
         return ops.Count;

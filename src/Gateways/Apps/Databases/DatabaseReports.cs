@@ -122,8 +122,7 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
     async Task<DatabaseSummary?> DescribeAsync(string app, CancellationToken cancel)
     {
         var answer = await services.AskAsync(DatabaseToolCalls.Describe(app), cancel);
-        return answer.Code is DatabaseRows.NoSuchDatabase or Refusal.NoAction ? null
-            : DatabaseToolCalls.Read<DatabaseSummary>(answer);
+        return answer.Code is DatabaseRows.NoSuchDatabase ? null : DatabaseToolCalls.Read<DatabaseSummary>(answer);
     }
 
     /// <summary>An app whose database lies in its volume has both.</summary>

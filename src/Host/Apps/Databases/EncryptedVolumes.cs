@@ -37,7 +37,7 @@ sealed class EncryptedVolumes(StorageKey key, Func<long> spareBytes, Action<stri
         }
     }
 
-    /// <summary>It deletes the copies from before snapshots shared objects, as 0.5.0 expects.</summary>
+    /// <summary>It deletes the copies whose snapshots share no objects.</summary>
     /// <param name="isStarting">The node is about to use what a crash has left, so that stays as it is.</param>
     public void EncryptAll(string volumes, bool isStarting = false)
     {

@@ -102,7 +102,7 @@ sealed class GroupSync : IGroupObserver
     {
         if (GroupPacket.GroupOf(packet) != Group.Id || GroupPacket.LettersOf(packet) is not { } letters)
             return CommsError.BadHeader;
-        // An invitation, a request to be brought back, or a packet that an earlier version queued.
+        // An invitation, a request to be brought back, or a packet that was stored without a position.
         if (letters[^1] is not StreamPosition position)
             return Group.OnPacket(from, packet, now);
         if (IsStranger(from) && !_links.ContainsKey(from)

@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Comms.Groups;
 /// signature with the same nonces reveals the share.</summary>
 sealed class Signing(GroupContext group, EpochRatchet ratchet, Change change, Bytes32 epoch) : IWritten
 {
-    /// <summary>Where earlier versions stored the nonces of an offer. They are skipped, and written as zeros.</summary>
+    /// <summary>A stored offer may have nonces here. They are skipped, and written as zeros.</summary>
     const int UnusedBytes = 64;
 
     readonly SortedSet<ushort> _offeredTo = [];

@@ -75,8 +75,7 @@ sealed class SharedSnapshot(VolumeStore store, RecordQueue manifest)
 
     public IEnumerable<ReadOnlyMemory<byte>> ListChunks() => _objects.Values
         .Select(static one => new ListedObject(one.Key, one.Bytes.Stored, one.IsLost)).Chunk(ObjectList.ChunkEntries)
-        .Select(some => store.Editor.LogsCuts ? ObjectList.EncodePlain(some) : ObjectList.Encode(some))
-        .Select(static chunk => (ReadOnlyMemory<byte>)chunk);
+        .Select(static some => (ReadOnlyMemory<byte>)ObjectList.EncodePlain(some));
 
     /// <inheritdoc cref="SharedContent.LostFiles"/>
     public string? NameLostFiles(VolumeTree tree)

@@ -211,7 +211,7 @@ sealed class FuseProtocol(FileOperations files, IdMap ids, FuseReply reply)
         var name = request.Operation == FuseOperation.GetExtended ? request.Name() : null;
         var text = name is null ? string.Concat(all.Keys.Select(one => one + '\0')) : all.GetValueOrDefault(name);
         if (text is null)
-            return files.KeepsExtended && ExtendedAttributes.IsKept(name!) ? FileError.NoData : FileError.NotSupported;
+            return ExtendedAttributes.IsKept(name!) ? FileError.NoData : FileError.NotSupported;
         if (room == 0)
             reply.U32((uint)text.Length, 0);
         else

@@ -4,7 +4,7 @@ using QuilActors.Crypto.Files;
 namespace QuilActors.Sandbox.Volumes;
 
 /// <param name="Hash">Of the file, with this as zeros. The volume's checksum covers neither the position nor the
-/// objects of extents. Versions up to 0.6.0 ignore it, and write none.</param>
+/// objects of extents. A file without it is not checked.</param>
 sealed record CheckpointHeader(long LogId, DatabasePosition Position, ExtentBase? Base, string? Hash)
 {
     /// <summary>Its length does not depend on the hash.</summary>

@@ -45,9 +45,6 @@ sealed class LocalCopy
     /// <summary>The batch that is being read, which nothing else uses.</summary>
     public BatchEncoder Taken { get; }
 
-    /// <summary>It takes effect with <see cref="SetLimits"/>.</summary>
-    public bool KeepsExtended { get; set; }
-
     /// <summary>Whether snapshots share objects. It takes effect with <see cref="SetLimits"/>.</summary>
     public bool Shares { get; set; }
 
@@ -59,10 +56,6 @@ sealed class LocalCopy
 
     /// <summary>Nanoseconds since 1970.</summary>
     public Func<long> Now { get; init; } = static () => InodeAttributes.TimeOf(DateTime.UtcNow);
-
-    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
-    /// <remarks>It takes effect with <see cref="SetLimits"/>.</remarks>
-    public bool LogsCuts { get; set; }
 
     /// <summary>Whether rounds are running, for which writers and repairs can wait.</summary>
     public bool IsAttached { get; set; }
@@ -101,8 +94,6 @@ sealed class LocalCopy
         // What the app writes is stored a second time, in the history.
         if (Shares && _isLogged)
             spareBytes = (spareBytes - PruneBytes - (2 * Usage.ManifestBytes) - UnreadBytes - Taken.Bytes) / 2;
-        _files?.KeepsExtended = KeepsExtended;
-        _files?.Store.Editor.LogsCuts = LogsCuts;
         _files?.Quota = new(bytesMax, _files.Store.DiskBytes + spareBytes ?? _files.Quota.DiskBytes);
     }
 
@@ -203,7 +194,6 @@ sealed class LocalCopy
     }
 
     /// <summary>Moves all records so far to <see cref="Taken"/>.</summary>
-    /// <param name="allowsBulk">It has no effect without <see cref="LogsCuts"/>, which needs the same level.</param>
     public void TakeChanges(bool allowsBulk = false)
     {
         if (Taken.Bytes > 0)
@@ -215,7 +205,7 @@ sealed class LocalCopy
         Store.Extents.Rounds++;
         Store.Settle();
         if (Store.Log is { } log)
-            Store.Log = Taken.Begin(log, allowsBulk && LogsCuts);
+            Store.Log = Taken.Begin(log, allowsBulk);
     }
 
     bool IsAt(DatabaseImage image)

@@ -38,7 +38,7 @@ sealed class ObjectSelector(ExtentTable table, SetAsideContent setAside)
     static long LiveBytes(Extent extent)
         => Math.Min(extent.Sum.Blocks * VolumeState.BlockBytes, extent.Inode.Attributes.Size - extent.From);
 
-    /// <summary>Less than half of it is in use, or it is a large one with small files, as 0.6.0 stored them.</summary>
+    /// <summary>Less than half of it is in use, or it is a large one with small files.</summary>
     static bool IsWasteful(ExtentObject source) => !source.IsLost && (2 * LiveBytes(source) < source.Bytes.Records
         || (source.Bytes.Records > 2 * ChunkCutter.SmallBytes && source.Bytes.Records < 4 * source.Extents
             .Where(static one => one.Inode.Attributes.Size <= ChunkCutter.SmallBytes).Sum(LiveBytes)));

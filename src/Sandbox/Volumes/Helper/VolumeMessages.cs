@@ -38,13 +38,10 @@ enum VolumeVerb
 }
 
 /// <param name="SpareBytes">See <see cref="LocalCopy.SetLimits"/>.</param>
-readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes, bool KeepsExtended = false)
+readonly record struct VolumeRequest(VolumeVerb Verb, long BytesMax, long? SpareBytes)
 {
     /// <inheritdoc cref="LocalCopy.Shares"/>
     public bool Shares { get; init; }
-
-    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
-    public bool LogsCuts { get; init; }
 
     /// <summary>The size of the <see cref="ExtentRequest"/> with which the body begins.</summary>
     public int HeadBytes { get; init; }

@@ -104,8 +104,7 @@ sealed class VolumeServer(LocalCopy copy, ObjectFetcher fetcher, Lock gate, Safe
         VolumeReply reply;
         lock (gate)
         {
-            (copy.KeepsExtended, copy.Shares) = (request.KeepsExtended, request.Shares);
-            copy.LogsCuts = request.LogsCuts;
+            copy.Shares = request.Shares;
             copy.SetLimits(request.BytesMax, request.SpareBytes);
             try
             {

@@ -42,12 +42,6 @@ sealed class HelperClient : IDisposable
         Ended = SuperviseAsync();
     }
 
-    /// <inheritdoc cref="FileOperations.KeepsExtended"/>
-    public Func<bool> KeepsExtended { get; init; } = static () => true;
-
-    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
-    public Func<bool> LogsCuts { get; init; } = static () => true;
-
     public long BytesMax { get; set; } = VolumeState.DefaultBytesMax;
 
     /// <summary>A helper that takes longer over a round is killed, since it holds back all of the app's output. A round
@@ -77,8 +71,8 @@ sealed class HelperClient : IDisposable
             {
                 if (passed is not null)
                     process.Pass(passed);
-                var request = new VolumeRequest(verb, BytesMax, MeasureSpareIfDue(), KeepsExtended());
-                request = request with { Shares = Extents.Source is not null, LogsCuts = LogsCuts() };
+                var request = new VolumeRequest(verb, BytesMax, MeasureSpareIfDue())
+                { Shares = Extents.Source is not null };
                 return process.Requests.CallAsync(request, body);
             });
             (_last, _usage) = (new(answer.Reply), new(answer.Reply.Usage));

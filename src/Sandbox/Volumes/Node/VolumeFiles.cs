@@ -17,12 +17,6 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
     readonly Task _leftoversDeleted = Task.Run(() => FileTree.Delete(Path.Join(root, Temporary)));
     bool _canMount, _isDisposed;
 
-    /// <inheritdoc cref="FileOperations.KeepsExtended"/>
-    public Func<bool> KeepsExtended { get; init; } = static () => true;
-
-    /// <inheritdoc cref="ContentEditor.LogsCuts"/>
-    public Func<bool> LogsCuts { get; init; } = static () => true;
-
     /// <summary>Gets the folder of a copy before it is opened, to put back what a stopping node has encrypted.
     /// </summary>
     public Action<string>? BeforeOpen { get; init; }
@@ -99,11 +93,7 @@ sealed class VolumeFiles(string root, Func<Task<FuseMount>> createMount, Func<lo
             foreach (var (unused, _) in _folders.Where(static one => one.Value.Free.IsCompleted).ToList())
                 _folders.Remove(unused);
             var free = PrepareAfterAsync(Close(name), folder);
-            HelperClient helper = new(folder, !isTemporary, free, spareBytes, sandbox)
-            {
-                KeepsExtended = KeepsExtended,
-                LogsCuts = LogsCuts,
-            };
+            HelperClient helper = new(folder, !isTemporary, free, spareBytes, sandbox);
             var file = new VolumeFile(folder, helper, createMount);
             _folders[name] = (file, sandbox is not null ? DeleteConfinedAfterAsync(file.Ended, folder)
                 : isTemporary ? DeleteAfterAsync(file.Ended, name) : file.Ended);

@@ -20,9 +20,6 @@ sealed class ContentEditor(VolumeStore store)
 
     readonly BlockEditor _editor = new(store.Content);
 
-    /// <summary>Whether all members can read the record <see cref="RecordKind.Cut"/>.</summary>
-    public bool LogsCuts { get; set; }
-
     byte[] Unaligned => field ??= new byte[BlockEditor.RangeBytesMax + Block];
 
     /// <inheritdoc cref="CheckedBlocks.Read" path="/param"/>
@@ -181,8 +178,7 @@ sealed class ContentEditor(VolumeStore store)
         var left = extent.IsPresent ? inode.Sums.SumOf(extent.From, at)
             : VolumeHashes.OfBlocks(inode.Id, extent.From, content[..(int)(at - extent.From)]);
         var record = new CutRecord(extent.From, extent.Length, extent.Sum, (int)(at - extent.From), left);
-        if (LogsCuts)
-            store.LogOf(inode)?.Cut(inode.Id, record);
+        store.LogOf(inode)?.Cut(inode.Id, record);
         store.Extents.Cut(extent, at, left);
     }
 
@@ -190,7 +186,7 @@ sealed class ContentEditor(VolumeStore store)
     /// </summary>
     bool TryLogWhole(Inode inode)
     {
-        if (!LogsCuts || !(ExtentTable.Next(inode, _editor.From)?.From < _editor.To))
+        if (!(ExtentTable.Next(inode, _editor.From)?.From < _editor.To))
             return false;
         store.LogOf(inode)?.Zero(inode.Id, _editor.From, _editor.To);
         for (var at = 0; at < _editor.NewBlocks.Length; at += BlockEditor.RangeBytesMax)

@@ -43,9 +43,6 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
 
     public VolumeQuota Quota { get; set; } = new(VolumeState.DefaultBytesMax);
 
-    /// <summary>Whether all members can read the records of extended attributes.</summary>
-    public bool KeepsExtended { get; set; } = true;
-
     public long FreeBlocks => Math.Min(FreeInVolume, FreeOnDisk);
 
     public long FreeFiles => Math.Max(0, Quota.Files - store.Used.Files);
@@ -137,7 +134,7 @@ sealed class FileOperations(VolumeStore store, Func<long> now)
     /// <param name="mustExist">Null if it may or may not.</param>
     public FileError SetExtended(Inode inode, string name, string? value, bool? mustExist = null)
     {
-        if (!KeepsExtended || !ExtendedAttributes.IsKept(name))
+        if (!ExtendedAttributes.IsKept(name))
             return FileError.NotSupported;
         var all = ExtendedAttributes.Unpack(inode.Attributes.Extended);
         var existed = all.Remove(name);

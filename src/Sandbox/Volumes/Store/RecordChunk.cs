@@ -23,7 +23,7 @@ sealed class RecordChunk
             ? buffer.AsMemory(0, 1 + length) : throw new InvalidOperationException("the records exceed a chunk");
     }
 
-    /// <summary>Compresses the records only if one of some samples shrinks. 0.6.0 cannot read the other form.</summary>
+    /// <summary>Compresses the records only if one of some samples shrinks.</summary>
     public ReadOnlyMemory<byte> EncodeBulk(ReadOnlySpan<byte> records)
     {
         var buffer = SpareBuffers.ChunkOf(this);

@@ -15,7 +15,7 @@ enum RecordKind : byte
     /// <summary>Only in a local checkpoint, where it stands for the content that lies on the disk.</summary>
     Sum = 6,
 
-    /// <summary>0.5.0 cannot read it.</summary>
+    /// <summary>All extended attributes of an inode.</summary>
     Extended = 7,
 
     /// <summary>Only in a manifest or a checkpoint. It numbers an object, in the place of an inode.</summary>
@@ -24,10 +24,10 @@ enum RecordKind : byte
     /// <summary>Only in a manifest or a checkpoint, after its <see cref="Source"/>.</summary>
     Extent = 9,
 
-    /// <summary>It assigns nothing, but states the sum of the first part of an extent. 0.6.0 cannot read it.</summary>
+    /// <summary>It assigns nothing, but states the sum of the first part of an extent.</summary>
     Cut = 10,
 
-    /// <summary>Only in a batch. It assigns an extent of one of its bulk objects. 0.6.0 cannot read it.</summary>
+    /// <summary>Only in a batch. It assigns an extent of one of its bulk objects.</summary>
     Bulk = 11,
 }
 

@@ -113,7 +113,7 @@ sealed class VolumeTree(FileOperations files)
     /// <summary>Sets what an archive says about an inode of the same kind.</summary>
     public void Describe(Inode inode, InodeAttributes source)
     {
-        if (files.KeepsExtended && source.Extended != inode.Attributes.Extended)
+        if (source.Extended != inode.Attributes.Extended)
             Require(files.ReplaceExtended(inode, source.Extended), "");
         files.Change(inode, inode.Attributes with
         {

@@ -323,7 +323,6 @@ public sealed class HouseNetwork
             Vault = _settings.Talks
                 ? new(new SnapshotKeySlots(context.System.Events().Snapshots!),
                     identity.Seed, context.RandomBytes.Invoke)
-                { HidesNames = true }
                 : null,
             VdfProver = VdfProver,
             VdfVerifiers = VdfVerifiers,

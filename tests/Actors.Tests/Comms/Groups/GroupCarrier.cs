@@ -41,11 +41,8 @@ sealed class GroupCarrier(ActorSystem system) : IKeySlots
     public Task Write(string id, byte[] slot)
         => AreSlotsBroken ? Task.FromException(new IOException("full")) : Task.FromResult(_slots[id] = slot);
 
-    public void LoseSlots(string prefix)
-    {
-        foreach (var id in _slots.Keys.Where(id => id.StartsWith(prefix, StringComparison.Ordinal)).ToList())
-            _slots.Remove(id);
-    }
+    public int LoseSlots(string prefix)
+        => _slots.Keys.Where(id => id.StartsWith(prefix, StringComparison.Ordinal)).ToList().Count(_slots.Remove);
 
     public Node Add()
     {

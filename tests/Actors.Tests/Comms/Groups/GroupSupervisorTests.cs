@@ -74,13 +74,16 @@ public sealed class GroupSupervisorTests : VirtualTest
     }
 
     [Theory]
-    [InlineData("group/")]
-    [InlineData("")]
-    public void A_node_whose_journal_does_not_open_is_brought_back(string lost)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_whose_journal_does_not_open_is_brought_back(bool losesAll)
     {
         var group = Create(2);
         Run(Minute);
-        _carrier.LoseSlots($"comms/{Nodes[1].Keys.Address.ToShortString()}/{lost}");
+        var own = $"comms/{Nodes[1].Keys.Address.ToShortString()}/";
+        Assert.Equal(1, _carrier.LoseSlots(HiddenStream.IdOf(new byte[32], $"{own}group/{group}")));
+        if (losesAll)
+            _carrier.LoseSlots(own);
         Restart(Nodes[1]);
         Say(0, group, "resent");
         Run(Minute);

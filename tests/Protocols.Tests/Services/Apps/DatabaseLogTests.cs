@@ -10,7 +10,6 @@ public sealed class DatabaseLogTests
 {
     Rows _rows = Rows.Empty;
     long _now = 1_000;
-    int _level = ChainLevel.Highest;
 
     [Fact]
     public void An_append_counts_once_and_must_follow_the_log()
@@ -173,14 +172,6 @@ public sealed class DatabaseLogTests
         Assert.True(upkeep.IsSnapshotDue(later, TimeSpan.Zero, _now));
     }
 
-    [Fact]
-    public void A_database_needs_the_level_of_this_release()
-    {
-        _level = ChainLevel.Safety - 1;
-
-        Assert.Matches("quil upgrade finish", Assert.Throws<Refusal>(Open).Message);
-    }
-
     [Theory]
     [InlineData(0, 512, 0)]
     [InlineData(3, 512, 0)]
@@ -219,7 +210,7 @@ public sealed class DatabaseLogTests
     {
         var tx = new TableTransaction(_rows, new(default, new byte[32]), _now, count => new byte[count], RowJson.Of)
         {
-            Level = _level,
+            Level = ChainLevel.Highest,
         };
         (var result, _rows) = (work(tx), tx.Rows);
         return result;

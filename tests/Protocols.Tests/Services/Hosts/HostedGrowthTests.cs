@@ -173,6 +173,6 @@ public sealed class HostedGrowthTests : HostedTest
         Assert.Throws<DatabaseException>(() => Decode(entry with { Bytes = long.MaxValue }, 2));
 
         static List<ListedObject> Decode(ListedObject one, int count)
-            => ObjectList.Decode(ObjectList.Encode(Enumerable.Repeat(one, count)));
+            => ObjectList.Decode(ObjectList.EncodePlain(Enumerable.Repeat(one, count)));
     }
 }

@@ -290,7 +290,7 @@ public sealed class SharedHistoryTests : IDisposable
     {
         using var copy = new VolumeCopy(file);
         var (plan, system) = (Plan, _site.World.Nodes[0].System!);
-        copy.Snapshot = new(system, plan.Database, _ => Task.FromResult(new UploadedSnapshot(plan.Snapshot, null)));
+        copy.Snapshot = new(system, plan.Database, _ => Task.FromResult(new UploadedSnapshot(plan.Snapshot, null!)));
 
         copy.Share(Store);
 

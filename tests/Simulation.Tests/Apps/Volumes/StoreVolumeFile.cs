@@ -36,8 +36,8 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
     /// <summary>Runs before each call to the extents.</summary>
     public Func<ExtentRequest, Task>? OnRequest { get; init; }
 
-    /// <inheritdoc cref="LocalCopy.LogsCuts"/>
-    public bool LogsCuts { get => _copy.LogsCuts; init => _copy.LogsCuts = value; }
+    /// <summary>Otherwise its batches have all content in their records.</summary>
+    public bool HasBulk { get; init; }
 
     /// <summary>What a replay measures.</summary>
     public Func<(long Free, long Total)> Disk { get; set; } = static () => (1L << 40, 1L << 40);
@@ -123,7 +123,7 @@ sealed class StoreVolumeFile : IVolumeFile, IPageWriter
 
     public Task<IPageReader?> ReadRoundAsync(bool hasOutput, bool allowsBulk)
     {
-        Copy.TakeChanges(allowsBulk);
+        Copy.TakeChanges(allowsBulk && HasBulk);
         var chunks = new Queue<(byte[], bool)>();
         while (Copy.Taken.Bytes > 0 && Copy.Taken.Next(_codec) is var chunk)
             chunks.Enqueue((chunk.Content.ToArray(), chunk.IsBulk));
@@ -236,8 +236,8 @@ sealed class StoreVolumeFiles(
     string root, ActorSystem system, Dictionary<string, StoreVolumeFile> open, Func<ExtentRequest, Task> onRequest)
     : IVolumeFiles
 {
-    /// <inheritdoc cref="LocalCopy.LogsCuts"/>
-    public bool LogsCuts { get; init; }
+    /// <inheritdoc cref="StoreVolumeFile.HasBulk"/>
+    public bool HasBulk { get; init; }
 
     public Task<string?> FindProblemAsync(CancellationToken cancel) => Task.FromResult<string?>(null);
 
@@ -251,7 +251,7 @@ sealed class StoreVolumeFiles(
     {
         var folder = $"{root}/{serial}";
         open.GetValueOrDefault(folder)?.Dispose();
-        return open[folder] = new(folder, isLogged: true, system) { OnRequest = onRequest, LogsCuts = LogsCuts };
+        return open[folder] = new(folder, isLogged: true, system) { OnRequest = onRequest, HasBulk = HasBulk };
     }
 
     public IVolumeFile OpenConfined() => OpenTemporary();

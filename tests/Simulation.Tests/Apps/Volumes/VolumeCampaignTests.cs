@@ -18,7 +18,7 @@ public sealed class VolumeCampaignTests
     [Trait("wrong-bit", "Volume's new large files")]
     public void Shared_objects_outlive_their_users_and_no_longer(int seed)
     {
-        using var site = new VolumeSite((ulong)seed + 1, logsCuts: seed % 4 != 1);
+        using var site = new VolumeSite((ulong)seed + 1, hasBulk: seed % 4 != 1);
 
         var failure = Record.Exception(new VolumeCampaign(site, seed).Run);
 

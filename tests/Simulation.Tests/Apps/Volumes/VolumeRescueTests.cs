@@ -10,7 +10,7 @@ public sealed class VolumeRescueTests : IDisposable
 {
     const string App = "shop";
 
-    readonly VolumeSite _site = new(1, logsCuts: true);
+    readonly VolumeSite _site = new(1, hasBulk: true);
 
     public VolumeRescueTests()
     {

@@ -21,14 +21,13 @@ sealed class VolumeSite : IDisposable
     Func<SimInstance, Task> _request = _ => Task.CompletedTask;
     int _tools;
 
-    /// <param name="logsCuts">Otherwise the primaries write the log of 0.6.0.</param>
-    public VolumeSite(ulong seed, bool logsCuts = false)
+    public VolumeSite(ulong seed, bool hasBulk = false)
     {
         var apps = new SimApps();
         apps.Volumes.Replacement = (node, system) => new StoreVolumeFiles(
             $"{_root}/{node.Name}", system, _open, request => OnRequest?.Invoke(request) ?? Task.CompletedTask)
-        { LogsCuts = logsCuts };
-        HasBulk = logsCuts;
+        { HasBulk = hasBulk };
+        HasBulk = hasBulk;
         apps.Processes.Programs["serve"] = process => process.ServeAsync(async _ =>
         {
             await _request(process);

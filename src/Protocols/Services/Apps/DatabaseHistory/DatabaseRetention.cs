@@ -1,5 +1,4 @@
 using System.Text.Json;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 
@@ -59,7 +58,7 @@ static class DatabaseRetention
             return false;
         var own = HistorySize.Of(database, snapshots, app);
         var size = own.Within(tx.Disks, database, expiredBytes, snapshots[^1]);
-        var isOverLimit = app is not null && tx.Level >= ChainLevel.Resilience && size.Bytes > size.Limit
+        var isOverLimit = app is not null && size.Bytes > size.Limit
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
         if (!IsOlder(tx, id, successor, HistoryMs))

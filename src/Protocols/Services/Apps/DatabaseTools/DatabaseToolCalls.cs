@@ -7,10 +7,9 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="HasApp">Whether the live version of an app uses it.</param>
 sealed record DatabaseSummary(DatabaseRow Database, long Earliest, bool HasApp, HistorySize History = default)
 {
-    /// <summary>Null from a leader of 0.5.0.</summary>
     public SnapshotRow? Newest { get; init; }
 
-    /// <summary>Whether snapshots may share objects.</summary>
+    /// <summary>Whether the leader lets snapshots share objects.</summary>
     public bool CanShare { get; init; }
 }
 
@@ -68,8 +67,7 @@ static class DatabaseToolCalls
     public static Call BeginSnapshot(DatabaseLease lease, long sequence)
         => Of(nameof(BeginSnapshot), new BeginSnapshotRequest(lease, sequence));
 
-    /// <summary>Returns the <see cref="DatabaseRow"/>. It is an action of its own, since a leader of 0.5.0 would add
-    /// the snapshot without cancelling its deletion.</summary>
+    /// <summary>Returns the <see cref="DatabaseRow"/>. It cancels the deletion of the upload.</summary>
     public static Call CommitSnapshot(CommitSnapshotRequest request) => Of(nameof(CommitSnapshot), request);
 
     public static Call Abandon(DatabaseDeletion import) => Of(nameof(Abandon), import);
@@ -77,8 +75,7 @@ static class DatabaseToolCalls
     /// <summary>Appends the snapshot, and restarts the app on it. Returns <see cref="DatabaseReplaced"/>.</summary>
     public static Call Replace(ReplaceRequest request) => Of(nameof(Replace), request);
 
-    /// <summary>Like <see cref="Replace"/>, with the content of an earlier sequence. It is an action of its own, since
-    /// a leader of version 0.4.0 would ignore the source.</summary>
+    /// <summary>Like <see cref="Replace"/>, with the content of an earlier sequence.</summary>
     public static Call Link(string app, DatabaseDeletion import, DatabasePosition source) => Of(nameof(Link),
         new ReplaceRequest(app, import, source.Image, new(import.Import!, 0, 0)) { Source = source.Sequence });
 
@@ -100,7 +97,7 @@ static class DatabaseToolCalls
     public static Call Prune(RestorePlan plan) => Of(nameof(Prune), plan);
 
     /// <summary>Trims some histories. Returns <see cref="DatabaseGarbage"/>.</summary>
-    /// <param name="after">See <see cref="DatabaseDeletions.Claim"/>. A leader of 0.6.0 ignores it.</param>
+    /// <param name="after">See <see cref="DatabaseDeletions.Claim"/>.</param>
     public static Call Collect(string? from, long after = 0)
         => Call.Of(Service, nameof(Collect), new() { ["Name"] = from, ["After"] = after }).Idempotent();
 

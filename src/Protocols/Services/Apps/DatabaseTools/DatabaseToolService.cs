@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -64,7 +63,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         return new(database, snapshots[0].ValidFrom.Time, app is not null, size)
         {
             Newest = snapshots[^1],
-            CanShare = DatabaseRows.CanShare(tx, snapshots[^1]),
+            CanShare = true,
         };
     }
 
@@ -108,10 +107,7 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         if (request.OnlyAt < database.Head.Sequence)
             throw new Refusal(AppCalls.RevisionChanged, "the app has written meanwhile, so nothing was changed");
         if (request.Source is { } source)
-        {
-            tx.RequireLevel(ChainLevel.Resilience, "an undo on a full disk");
             SnapshotLinks.RequireUndo([.. SnapshotsOf(database)], database.Id, source);
-        }
         if (AppRows.Find(tx, database.App) is { } app)
             ProcessRollouts.Reload(tx, app);
         // The replaced content keeps a millisecond of its own, so that it can be restored.

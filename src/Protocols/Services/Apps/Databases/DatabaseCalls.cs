@@ -25,14 +25,14 @@ sealed record RestorePlan(DatabaseRow Database, SnapshotRow Snapshot, long RowBy
     /// <summary>Those of the whole history; null if there are none.</summary>
     public IReadOnlyList<ClockStep>? ClockSteps { get; init; }
 
-    /// <summary>The sequence of the oldest snapshot; null until snapshots may share objects.</summary>
+    /// <summary>The sequence of the oldest snapshot; null if the leader does not let snapshots share objects.
+    /// </summary>
     public long? SharesFrom { get; init; }
 
     /// <summary>An estimate of the disk space that a restore takes; null if it needs all content.</summary>
     public long? CopyBytes { get; init; }
 
-    /// <summary>The prefixes of this history and of those that it holds, with spaces between them. A leader of 0.6.0
-    /// names none.</summary>
+    /// <summary>The prefixes of this history and of those that it holds, with spaces between them.</summary>
     public string? Readable { get; init; }
 
     /// <summary>Whether a working copy may have content that the history has lost.</summary>

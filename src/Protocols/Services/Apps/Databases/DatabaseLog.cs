@@ -100,7 +100,7 @@ static class DatabaseLog
         return new(database, snapshot, tx.Rows.BytesUnder(DatabaseRows.BatchPrefix(database.Id)))
         {
             ClockSteps = steps.Count > 0 ? steps : null,
-            SharesFrom = DatabaseRows.CanShare(tx, snapshot) ? oldest.Position.Sequence : null,
+            SharesFrom = oldest.Position.Sequence,
             CopyBytes = CopyBytesOf(tx, database, snapshot),
             Readable = string.Join(' ', DatabaseRows.OriginsOf(tx, database.Id).Prepend(database.Id)
                 .Select(DatabaseObjects.PrefixOf)),

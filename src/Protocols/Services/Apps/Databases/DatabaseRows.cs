@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -129,7 +128,6 @@ static class DatabaseRows
     /// <summary>Begins a history with the snapshot of an empty file.</summary>
     public static DatabaseRow Create(TableTransaction tx, string app)
     {
-        tx.RequireLevel(ChainLevel.Safety, "an app's database");
         var database = new DatabaseRow(app, tx.NextNumber(), new(0, tx.Now, default));
         tx.Put(SnapshotKey(database.Id, 0), new SnapshotRow(database.Head, ChunkObjects.None));
         Save(tx, database);
@@ -142,9 +140,7 @@ static class DatabaseRows
         SharedContent? shared = null)
     {
         RequireBase(tx, database.Id, shared);
-        if (image.IsVolume)
-            tx.RequireLevel(ChainLevel.Resilience, "a volume");
-        else if (database.Head.Image.IsVolume)
+        if (!image.IsVolume && database.Head.Image.IsVolume)
             throw new Refusal(Refusal.Invalid, $"the database of '{database.App}' is now in its volume; try again");
         var head = Next(tx, database, image);
         var inheritsDamage = shared is { Base: not null, IsRepair: false } && database.DamagedUpTo is not null;
@@ -167,9 +163,7 @@ static class DatabaseRows
         if (!LacksSnapshot(tx, database.Id, sequence))
             return database;
         RequireBase(tx, database.Id, snapshot.Shared);
-        // A member of 0.5.0 would drop the time from the plan with which it reports damage.
-        tx.Put(SnapshotKey(database.Id, sequence),
-            tx.Level >= ChainLevel.Longevity ? snapshot with { StoredAt = tx.Now } : snapshot);
+        tx.Put(SnapshotKey(database.Id, sequence), snapshot with { StoredAt = tx.Now });
         if (sequence > database.DamagedUpTo)
             Save(tx, database = database with { DamagedUpTo = snapshot.InheritsDamage ? sequence : null });
         return database;
@@ -178,10 +172,6 @@ static class DatabaseRows
     /// <summary>An estimate of the disk space without which a member cannot run an app.</summary>
     public static long WorkingBytesOf(TableTransaction tx, string app) => Find(tx, app) is not { } database ? 0
         : Math.Min(database.Head.Image.Bytes, SnapshotFor(tx, database.Id, new())?.WorkingBytes ?? long.MaxValue);
-
-    /// <summary>A collector of 0.5.0 deletes by range, and would not spare shared objects.</summary>
-    public static bool CanShare(TableTransaction tx, SnapshotRow snapshot)
-        => tx.Level >= ChainLevel.Longevity || snapshot.Shared is not null;
 
     public static DatabasePosition Next(TableTransaction tx, DatabaseRow database, DatabaseImage image)
         => new(database.Head.Sequence + 1, ClockSteps.NextTime(tx, database), image);

@@ -11,7 +11,7 @@ readonly record struct HistorySize(long Bytes, long Limit)
     public static HistorySize Of(DatabaseRow database, IReadOnlyList<SnapshotRow> snapshots, AppManifest? app)
     {
         var largest = Math.Max(database.Head.Image.Bytes, snapshots.Max(static one => one.Position.Image.Bytes));
-        // A leader of version 0.4.0 resets the database's count.
+        // A stored count may have been reset after that snapshot.
         var log = Math.Max(0, database.LogBytes - snapshots[0].LogBytes);
         var limit = LimitOf(app, largest);
         var bytes = snapshots[0].EarlierBytes + log + snapshots.Sum(static one => one.OwnBytes);

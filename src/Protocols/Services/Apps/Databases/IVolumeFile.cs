@@ -22,7 +22,7 @@ interface IVolumeFile : IDatabaseFile
 
     /// <summary>Like <see cref="IDatabaseFile.ReadChangesAsync"/>. While output waits for rounds, they stay small.
     /// </summary>
-    /// <param name="allowsBulk">Whether the batch may have bulk objects, if the level permits them.</param>
+    /// <param name="allowsBulk">Whether the batch may have bulk objects.</param>
     Task<IPageReader?> ReadRoundAsync(bool hasOutput, bool allowsBulk) => ReadChangesAsync(CheckpointMode.Never);
 
     /// <summary>Loads the last checkpoint. The files may be ahead of it, so replay the log to its head, and verify

@@ -17,7 +17,7 @@ sealed record PageBatch(DatabasePosition Position, int Pages, byte[] Inline, Chu
     const int PrefixBytesMax = 256;
 
     /// <summary>One bit for each object, beginning with the lowest. It is set for a bulk object, which a replay does
-    /// not read: the other records name it by its index. It is empty if there is none, as always before level 8.
+    /// not read: the other records name it by its index. It is empty if there is none.
     /// </summary>
     public byte[] BulkMap { get; init; } = [];
 

@@ -43,21 +43,11 @@ static class ObjectList
     public const int ChunkEntries = 8_192, KeyBytesMax = 256;
 
     const byte Version = 1, PlainVersion = 2;
-    const int HeaderBytes = 1 + sizeof(int), Quality = 1, WindowBits = 18;
+    const int HeaderBytes = 1 + sizeof(int);
 
     public static bool IsPlain(ReadOnlySpan<byte> chunk) => chunk is [PlainVersion, ..];
 
-    /// <summary>Version 0.6.0 cannot read it.</summary>
     public static byte[] EncodePlain(IEnumerable<ListedObject> entries) => [PlainVersion, .. Join(entries)];
-
-    public static byte[] Encode(IEnumerable<ListedObject> entries)
-    {
-        var plain = Join(entries);
-        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(plain.Length)];
-        var fits = BrotliEncoder.TryCompress(plain, packed, out var length, Quality, WindowBits);
-        Invariant.Require(fits, "a compressed list fits into its buffer");
-        return [Version, .. Fields.Join(writer => writer.Count(plain.Length)), .. packed.AsSpan(0, length)];
-    }
 
     public static List<ListedObject> Decode(ReadOnlySpan<byte> chunk)
     {
