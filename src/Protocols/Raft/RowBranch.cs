@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Raft;
@@ -20,38 +21,46 @@ sealed class RowBranch : RowNode
         }
     }
 
-    /// <summary>The lowest node that covers these siblings; null if there are none.</summary>
-    public static RowNode? RootOf(RowNode[] nodes) => nodes switch
+    /// <summary>The lowest node that covers these siblings; null if there are none. It changes the list.</summary>
+    public static RowNode? RootOf(List<RowNode> nodes)
     {
-        [] => null,
-        [RowBranch { _children.Length: 1 } branch] => RootOf(branch._children),
-        [var only] => only,
-        _ => new RowBranch(nodes),
-    };
+        while (nodes.Count > 1)
+            Group(nodes, 0);
+        var root = nodes is [var only] ? only : null;
+        while (root is RowBranch { _children: [var child] })
+            root = child;
+        return root;
+    }
 
     /// <summary>The subtrees just above the leaves.</summary>
     public static IEnumerable<RowNode> SectionsOf(RowNode node)
         => node is RowBranch { _children: [RowBranch, ..] children } ? children.SelectMany(SectionsOf) : [node];
 
-    public override RowNode[] With(Row change)
+    public override void Apply(ReadOnlySpan<Row> changes, List<RowNode> result)
     {
-        var at = IndexOf(change.Key);
-        var (changed, from, to) = (_children[at].With(change), at, at + 1);
-        if (changed is [var shrunk] && shrunk.Bytes < _children[at].Bytes)
+        var (start, next) = (result.Count, 0);
+        while (!changes.IsEmpty)
         {
-            if (from > 0 && _children[from - 1].TryMerge(shrunk) is { } withPrevious)
-                (changed[0], from) = (withPrevious, from - 1);
-            else if (to < _children.Length && shrunk.TryMerge(_children[to]) is { } withNext)
-                (changed[0], to) = (withNext, to + 1);
+            var at = IndexOf(changes[0].Key);
+            var count = at + 1 < _children.Length ? Seek(changes, _children[at + 1].FirstKey).At : changes.Length;
+            result.AddRange(_children.AsSpan(next..at));
+            var before = result.Count;
+            _children[at].Apply(changes[..count], result);
+            changes = changes[count..];
+            next = at + 1;
+            if (result.Count != before + 1 || result[^1].Bytes >= _children[at].Bytes)
+                continue;
+            if (before > start && result[^2].TryMerge(result[^1]) is { } withPrevious)
+            {
+                result.RemoveAt(before);
+                result[^1] = withPrevious;
+            }
+            else if (next < _children.Length && (changes.IsEmpty || IndexOf(changes[0].Key) > next)
+                && result[^1].TryMerge(_children[next]) is { } withNext)
+                (result[^1], next) = (withNext, next + 1);
         }
-        RowNode[] children = [.. _children.AsSpan(0, from), .. changed, .. _children.AsSpan(to)];
-        var half = children.Length / 2;
-        return children.Length switch
-        {
-            0 => [],
-            <= ChildrenMax => [new RowBranch(children)],
-            _ => [new RowBranch(children[..half]), new RowBranch(children[half..])],
-        };
+        result.AddRange(_children.AsSpan(next));
+        Group(result, start);
     }
 
     public override RowNode? TryMerge(RowNode next)
@@ -91,6 +100,20 @@ sealed class RowBranch : RowNode
         var isDone = Array.TrueForAll(_children, static child => child.DirtyBytes == 0 || child.TryPageOut());
         DirtyBytes = _children.Sum(static child => child.DirtyBytes);
         return isDone;
+    }
+
+    /// <summary>Replaces the nodes from an index on with the fewest parents, of equal sizes.</summary>
+    static void Group(List<RowNode> nodes, int start)
+    {
+        var siblings = CollectionsMarshal.AsSpan(nodes)[start..];
+        var parents = (siblings.Length + ChildrenMax - 1) / ChildrenMax;
+        for (var made = 0; made < parents; made++)
+        {
+            var count = siblings.Length / (parents - made);
+            nodes[start + made] = new RowBranch([.. siblings[..count]]);
+            siblings = siblings[count..];
+        }
+        CollectionsMarshal.SetCount(nodes, start + parents);
     }
 
     /// <summary>The last child that begins at or before the key, or else the first.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Table;
 
@@ -37,15 +38,28 @@ sealed class RowLeaf : RowNode
     /// <summary>Only for a leaf that has a page.</summary>
     public void Unload() => _rows = null;
 
-    public override RowNode[] With(Row change)
+    public override void Apply(ReadOnlySpan<Row> changes, List<RowNode> result)
     {
-        var rows = Load();
-        var (at, isFound) = Seek(rows, change.Key);
-        if (!isFound && change.Value is null)
-            return [this];
-        var (rest, bytes) = isFound ? (at + 1, Bytes - rows[at].Bytes) : (at, Bytes);
-        return change.Value is null ? LeavesOf([.. rows.AsSpan(0, at), .. rows.AsSpan(rest)], bytes)
-            : LeavesOf([.. rows.AsSpan(0, at), change, .. rows.AsSpan(rest)], bytes + change.Bytes, at + 1);
+        ReadOnlySpan<Row> rest = Load();
+        var merged = new List<Row>(rest.Length + changes.Length);
+        var (bytes, splitAt, isChanged) = (Bytes, 0, false);
+        foreach (var change in changes)
+        {
+            var (at, isFound) = Seek(rest, change.Key);
+            merged.AddRange(rest[..at]);
+            bytes -= isFound ? rest[at].Bytes : 0;
+            rest = rest[(isFound ? at + 1 : at)..];
+            isChanged |= isFound || change.Value is not null;
+            if (change.Value is null)
+                continue;
+            merged.Add(change);
+            (bytes, splitAt) = (bytes + change.Bytes, merged.Count);
+        }
+        merged.AddRange(rest);
+        if (isChanged)
+            AddLeaves(CollectionsMarshal.AsSpan(merged), bytes, splitAt, result);
+        else
+            result.Add(this);
     }
 
     public override RowNode? TryMerge(RowNode next)
@@ -84,26 +98,20 @@ sealed class RowLeaf : RowNode
         return bytes;
     }
 
-    static (int At, bool IsFound) Seek(Row[] rows, string key)
+    /// <param name="splitAt">Splitting after the last new row leaves full leaves behind ascending keys.</param>
+    void AddLeaves(ReadOnlySpan<Row> rows, long bytes, int splitAt, List<RowNode> result)
     {
-        var at = rows.AsSpan().BinarySearch(new SoughtKey(key));
-        return at < 0 ? (~at, false) : (at, true);
-    }
-
-    /// <param name="splitAt">Splitting after the new row leaves full leaves behind ascending keys.</param>
-    RowNode[] LeavesOf(Row[] rows, long bytes, int splitAt = 0)
-    {
-        if (rows.Length == 0)
-            return [];
-        if (rows.Length == 1 || (rows.Length <= RowsMax && bytes <= BytesMax))
-            return [new RowLeaf(rows, bytes, _pager)];
-        var at = Math.Clamp(splitAt, rows.Length / 2, rows.Length - 1);
-        var lower = BytesOf(rows.AsSpan(0, at));
-        return [.. LeavesOf(rows[..at], lower, splitAt), .. LeavesOf(rows[at..], bytes - lower)];
-    }
-
-    readonly struct SoughtKey(string key) : IComparable<Row>
-    {
-        public int CompareTo(Row? other) => string.CompareOrdinal(key, other?.Key);
+        while (rows.Length > 1 && (rows.Length > RowsMax || bytes > BytesMax))
+        {
+            var countMax = Math.Min(RowsMax, Math.Clamp(splitAt, rows.Length / 2, rows.Length - 1));
+            var (count, taken) = (1, (long)rows[0].Bytes);
+            while (count < countMax && taken + rows[count].Bytes <= BytesMax)
+                taken += rows[count++].Bytes;
+            result.Add(new RowLeaf([.. rows[..count]], taken, _pager));
+            rows = rows[count..];
+            (bytes, splitAt) = (bytes - taken, splitAt - count);
+        }
+        if (!rows.IsEmpty)
+            result.Add(new RowLeaf([.. rows], bytes, _pager));
     }
 }

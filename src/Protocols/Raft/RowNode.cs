@@ -15,8 +15,9 @@ abstract class RowNode
     /// <summary>An upper bound on the size of the leaves that <see cref="TryPageOut"/> would write.</summary>
     public long DirtyBytes { get; protected set; }
 
-    /// <returns>The nodes that replace this one: none if it became empty, several if it was split.</returns>
-    public abstract RowNode[] With(Row change);
+    /// <summary>Adds the nodes that replace this one: none if it became empty, several if it was split.</summary>
+    /// <param name="changes">In key order, and one for each key.</param>
+    public abstract void Apply(ReadOnlySpan<Row> changes, List<RowNode> result);
 
     /// <summary>Null unless this node and the next one of its height fill at most half a node.</summary>
     public abstract RowNode? TryMerge(RowNode next);
@@ -50,5 +51,16 @@ abstract class RowNode
         }
     }
 
+    protected static (int At, bool IsFound) Seek(ReadOnlySpan<Row> rows, string key)
+    {
+        var at = rows.BinarySearch(new SoughtKey(key));
+        return at < 0 ? (~at, false) : (at, true);
+    }
+
     static bool IsPast(string key, string? end) => end is not null && string.CompareOrdinal(key, end) >= 0;
+
+    readonly struct SoughtKey(string key) : IComparable<Row>
+    {
+        public int CompareTo(Row? other) => string.CompareOrdinal(key, other?.Key);
+    }
 }

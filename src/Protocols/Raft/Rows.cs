@@ -1,4 +1,3 @@
-using System.Text;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
@@ -13,8 +12,6 @@ sealed record Row(string Key, byte[]? Value)
 
     /// <summary>The approximate size in memory; never less than the encoded size.</summary>
     public int Bytes => OverheadBytes + (2 * Key.Length) + (Value?.Length ?? 0);
-
-    internal int EncodedBytes => 5 + Encoding.UTF8.GetByteCount(Key) + (Value is null ? 0 : 4 + Value.Length);
 
     internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<Row> rows)
     {
@@ -36,6 +33,10 @@ sealed record Row(string Key, byte[]? Value)
 /// nothing.</summary>
 sealed class Rows
 {
+    /// <summary>The changes between two chances to page out, which bounds the leaves that they bring into memory.
+    /// </summary>
+    const int BatchRows = 128;
+
     readonly RowNode _root;
     readonly RowPager? _pager;
 
@@ -57,12 +58,27 @@ sealed class Rows
 
     public byte[]? this[string key] => _root.Find(key);
 
+    /// <summary>Of several changes to a row, the last one counts.</summary>
     public Rows With(params IEnumerable<Row> changes)
     {
-        var (root, hasRoom) = (_root, true);
-        foreach (var change in changes)
+        var rows = this;
+        foreach (var batch in changes.Chunk(BatchRows))
         {
-            root = RowBranch.RootOf(root.With(change)) ?? new RowLeaf([], 0, _pager);
+            var buffer = new RowBuffer();
+            buffer.Add(batch);
+            rows = rows.With(buffer);
+        }
+        return rows;
+    }
+
+    public Rows With(RowBuffer buffer)
+    {
+        var (root, hasRoom, changes) = (_root, true, buffer.Sorted());
+        var nodes = new List<RowNode>();
+        for (var at = 0; at < changes.Length; at += BatchRows, nodes.Clear())
+        {
+            root.Apply(changes.AsSpan(at, Math.Min(BatchRows, changes.Length - at)), nodes);
+            root = RowBranch.RootOf(nodes) ?? new RowLeaf([], 0, _pager);
             hasRoom = hasRoom && TryTrim(root);
         }
         return new Rows(root, _pager);

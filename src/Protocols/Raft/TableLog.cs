@@ -1,4 +1,3 @@
-using System.Buffers;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Raft;
@@ -33,7 +32,7 @@ sealed class TableLog
     Rows _rows;
 
     /// <summary>The replayed changes that <see cref="_rows"/> does not have yet.</summary>
-    ReplayBuffer? _replayed;
+    RowBuffer? _replayed;
     List<TableEvent> _unwritten = [];
     List<Action> _waiting = [];
     List<Action>? _writing;
@@ -178,17 +177,16 @@ sealed class TableLog
     void Store(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result = null)
     {
         Apply(kind, position, rows, result);
-        // An entry is large, so its buffer neither grows nor is copied.
-        var plain = new ArrayBufferWriter<byte>(EventOverheadBytes + rows.Sum(static row => row.EncodedBytes));
-        var writer = new CanonicalWriter(plain);
-        writer.U8(Version);
-        writer.U8((byte)kind);
-        writer.I64(Term);
-        writer.B32(VotedFor);
-        position.Write(writer);
-        Row.WriteAll(writer, rows);
-        _unwritten.Add(new TableEvent(_key.Wrap(plain.WrittenSpan, AssociatedData(++_events), _entropy)));
-        plain.Clear();
+        var plain = Fields.Join(writer =>
+        {
+            writer.U8(Version);
+            writer.U8((byte)kind);
+            writer.I64(Term);
+            writer.B32(VotedFor);
+            position.Write(writer);
+            Row.WriteAll(writer, rows);
+        });
+        _unwritten.Add(new TableEvent(_key.Wrap(plain, AssociatedData(++_events), _entropy)));
     }
 
     void Apply(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result)
@@ -210,7 +208,7 @@ sealed class TableLog
     void ApplyReplayed()
     {
         if (_replayed is not null)
-            (_rows, _replayed) = (_replayed.ApplyTo(_rows), null);
+            (_rows, _replayed) = (_rows.With(_replayed), null);
     }
 
     static byte[] AssociatedData(long number) => Fields.Join(writer => writer.I64(number));

@@ -38,6 +38,33 @@ public sealed class PagedRowsTests
         Assert.All(versions, version => Compare(version.Rows, version.Expected));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Batches_of_any_size_agree_with_a_sorted_map(int seed)
+    {
+        var (random, rows) = (new Random(seed), Empty);
+        var model = new SortedDictionary<string, Row>(StringComparer.Ordinal);
+        for (var step = 0; step < 120; step++)
+        {
+            var (prefix, first, spread) = ("pq"[random.Next(2)], random.Next(8_000), 1 + random.Next(3));
+            var deletedPercent = step < 60 ? 10 : 100 - random.Next(10);
+            Row[] batch = [.. Enumerable.Range(0, 1 << random.Next(13)).Select(index => new Row(
+                $"{prefix}/{(first + (index / 2 * spread)) % 8_000:d4}", random.Next(100) < deletedPercent ? null
+                : Enumerable.Repeat((byte)index, random.Next(2_000) == 0 ? 70_000 : random.Next(100)).ToArray()))];
+            var buffer = new RowBuffer();
+            buffer.Add(batch);
+            rows = step % 2 == 0 ? rows.With(batch) : rows.With(buffer);
+            foreach (var row in batch)
+                model[row.Key] = row;
+            if (step % 20 == 19)
+                Compare(rows, [.. model.Values.Where(row => row.Value is not null)]);
+        }
+        rows = rows.With(model.Keys.Select(key => new Row(key, null)));
+        Assert.Equal((0, 0L), (rows.Count, rows.Bytes));
+    }
+
     [Fact]
     public void Paged_rows_leave_memory_and_are_encrypted_on_disk()
     {

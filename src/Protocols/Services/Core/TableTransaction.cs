@@ -6,6 +6,7 @@ using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Protocols.Services;
 
@@ -28,11 +29,22 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     const int ReserveBytes = 32 << 20;
 
+    Rows _rows = rows;
+    RowBuffer? _buffered;
     string _user = Call.Root;
     RequestContext? _context;
     HashSet<string>? _woken;
 
-    public Rows Rows { get; private set; } = rows;
+    /// <summary>With all changes so far. It applies them to the tree, which the indexer avoids.</summary>
+    public Rows Rows
+    {
+        get
+        {
+            if (_buffered is not null)
+                (_rows, _buffered) = (_rows.With(_buffered), null);
+            return _rows;
+        }
+    }
 
     public List<Row> Changes { get; } = [];
 
@@ -90,6 +102,8 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public IEnumerable<string> Woken => _woken ?? Enumerable.Empty<string>();
 
+    public byte[]? this[string key] => _buffered?[key] is { } change ? change.Value : _rows[key];
+
     /// <summary>Runs the calls that wait for a topic again, in order, until one of them still finds nothing.</summary>
     public void Wake(string topic) => (_woken ??= []).Add(topic);
 
@@ -128,7 +142,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public byte[] RandomBytes(int count) => entropy(count);
 
-    public T? Get<T>(string key) => Rows[key] is { } value ? JsonSerializer.Deserialize(value, TypeOf<T>()) : default;
+    public T? Get<T>(string key) => this[key] is { } value ? JsonSerializer.Deserialize(value, TypeOf<T>()) : default;
 
     public IEnumerable<T> All<T>(string prefix) => Rows.Under(prefix).Select(Read<T>);
 
@@ -164,7 +178,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public void Remove(string key)
     {
-        if (Rows[key] is not null)
+        if (this[key] is not null)
             Change(new Row(key, null));
     }
 
@@ -187,7 +201,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
         Refusal.Invalid, $"{what} needs chain level {level}; upgrade all members, then run `quil upgrade finish`");
 
     /// <summary>Counts the rows in memory, except the state of actors.</summary>
-    public bool UsesLessThan(long bytes) => Rows.Bytes < bytes
+    public bool UsesLessThan(long bytes) => _rows.Bytes + (_buffered?.Bytes ?? 0) < bytes
         || Rows.Bytes - Get<long>(ActorBytesKey) - (Rows.IsPaged ? Rows.PagedBytes : 0) < bytes;
 
     /// <summary>For data. A deletion never asks for space.</summary>
@@ -217,7 +231,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     void Change(Row row)
     {
-        Rows = Rows.With(row);
+        (_buffered ??= new()).Add(row);
         Changes.Add(row);
     }
 }

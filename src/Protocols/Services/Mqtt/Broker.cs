@@ -158,7 +158,7 @@ sealed class Broker(TableTransaction tx)
             tx.Remove(BrokerRows.Uses(body));
             tx.Remove(BrokerRows.Body(body));
         }
-        _notices.RemoveAll(one => Rows[BrokerRows.Hub(one.Hub)] is null);
+        _notices.RemoveAll(one => tx[BrokerRows.Hub(one.Hub)] is null);
         foreach (var (hub, notice) in _notices)
             tx.Put(BrokerRows.Notices(hub) + TableTransaction.Sorted(Next()), notice);
         if (_notices.Count > 0)

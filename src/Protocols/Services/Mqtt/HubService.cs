@@ -89,7 +89,7 @@ static class HubService
                 return broker.Subscribe(session, order.Filter!, order.Subscription!, batch.SubscriptionsMax);
             case HubCommandKind.Unsubscribe:
                 return broker.Unsubscribe(session, order.Filter!);
-            case HubCommandKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
+            case HubCommandKind.Release when broker.Transaction[UnreleasedKey(session, order)] is null:
                 return Reason.UnknownPacketId;
             case HubCommandKind.Release:
                 broker.Transaction.Remove(UnreleasedKey(session, order));

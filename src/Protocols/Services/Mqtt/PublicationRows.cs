@@ -11,7 +11,7 @@ static class PublicationRows
     const byte Version = 1;
 
     public static StoredPublication? GetPost(this TableTransaction tx, string key)
-        => tx.Rows[key] is { } value ? tx.ReadPost(new Row(key, value)) : null;
+        => tx[key] is { } value ? tx.ReadPost(new Row(key, value)) : null;
 
     public static StoredPublication ReadPost(this TableTransaction tx, Row row) => row.Value is [Version, ..]
         ? Fields.Split<StoredPublication>(row.Value, Read) : tx.Read<StoredPublication>(row);

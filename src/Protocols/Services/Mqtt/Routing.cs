@@ -78,7 +78,7 @@ static class Routing
 
     static bool CanRetain(this Broker broker, string topic) => broker.HasRoom()
         && (broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
-            || broker.Rows[BrokerRows.Retained + topic] is not null);
+            || broker.Transaction[BrokerRows.Retained + topic] is not null);
 
     /// <returns>The remaining work; null if the job is done.</returns>
     static Job? Step(this Broker broker, Job job) => job.Kind switch

@@ -94,7 +94,7 @@ static class Sessions
         }
         if (wills <= broker.Transaction.Now)
             broker.PublishWill(session);
-        broker.SetDue(session, broker.Rows[BrokerRows.Will(session.Id)] is null ? ends : Math.Min(ends, wills));
+        broker.SetDue(session, broker.Transaction[BrokerRows.Will(session.Id)] is null ? ends : Math.Min(ends, wills));
     }
 
     /// <summary>Deletes an offline session.</summary>

@@ -9,7 +9,7 @@ static class Subscriptions
     public static Reason Subscribe(this Broker broker, Session session, string text, Subscription wanted, int limit)
     {
         var (tx, own) = (broker.Transaction, BrokerRows.Subscriptions(session.Id));
-        var isNew = broker.Rows[own + text] is null;
+        var isNew = broker.Transaction[own + text] is null;
         if (isNew && (broker.IsAtLimit(session, text, limit) || !broker.HasRoom()))
             return Reason.OverQuota;
         var index = IndexOf(session.Id, text);
@@ -126,7 +126,7 @@ static class Subscriptions
     {
         if (isLive)
             broker.Transaction.Put(LiveKey(member), member);
-        else if (broker.Rows[LiveKey(member)] is not null)
+        else if (broker.Transaction[LiveKey(member)] is not null)
         {
             broker.Transaction.Remove(LiveKey(member));
             broker.OnMemberLeft(member);

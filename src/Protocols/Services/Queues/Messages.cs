@@ -54,7 +54,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
 
     public Content ContentOf(Message message) => tx.Get<Content>(KeyOf(Contents, message.Sequence))!;
 
-    public int BytesOf(Message message) => tx.Rows[KeyOf(Contents, message.Sequence)]!.Length;
+    public int BytesOf(Message message) => tx[KeyOf(Contents, message.Sequence)]!.Length;
 
     /// <summary>A FIFO duplicate within five minutes returns the original message.</summary>
     public Message Send(Content content, string? group, long delaySeconds)
@@ -199,7 +199,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         tx.Put(KeyOf(Contents, message.Sequence), content);
         Replace(null, message);
         Charge(message, sign: 1);
-        if (tx.Rows[_memory + Alarm] is null)
+        if (tx[_memory + Alarm] is null)
             ScheduleCleanUp(TidyMs);
         return message;
     }

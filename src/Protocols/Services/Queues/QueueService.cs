@@ -101,7 +101,7 @@ sealed class QueueService(TableTransaction tx, Input input)
         if (!Input.IsName(queue.IsFifo ? name[..^".fifo".Length] : name, NameCharsMax, "_-")
             || queue.IsFifo != attributes.Flag("FifoQueue"))
             throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo exactly if FifoQueue is true");
-        if (tx.Rows[Deleted + name] is not null)
+        if (tx[Deleted + name] is not null)
             throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
         tx.RequireFewer(QueueRow.Prefix, QueueRow.CountMax, "queues");
         tx.RequireAdminSpace();
@@ -141,9 +141,9 @@ sealed class QueueService(TableTransaction tx, Input input)
 
     JsonObject Save(QueueRow queue)
     {
-        var before = tx.Rows[QueueRow.Prefix + queue.Name]?.Length;
+        var before = tx[QueueRow.Prefix + queue.Name]?.Length;
         queue.Save(tx);
-        if (tx.Rows[QueueRow.Prefix + queue.Name]!.Length > before)
+        if (tx[QueueRow.Prefix + queue.Name]!.Length > before)
             tx.RequireAdminSpace();
         return [];
     }
