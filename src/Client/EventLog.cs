@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Schemas;
@@ -42,9 +41,9 @@ public sealed class EventLog
         var isAtomic = _graph.OffersTransactions;
         foreach (var part in Graph.Parts(all, static value => $"{value}", EventLogHead.EventsMax))
         {
-            var appended = isAtomic ? await TryAppendAtomicallyAsync(part, cancel) : null;
-            isAtomic = appended is not null;
-            var last = appended ?? await AppendUnderLockAsync(part, cancel);
+            var last = isAtomic
+                ? await _head.AppendAsync(part.Count, before => EventsAfter(before, part), cancel)
+                : await AppendUnderLockAsync(part, cancel);
             positions.AddRange(part.Select((_, index) => last + 1 + index));
         }
         return positions;
@@ -76,19 +75,6 @@ public sealed class EventLog
     string EventsAfter(long last, List<Term> values) => string.Concat(values.Select((value, index)
         => $"{EventAt(last + 1 + index)} a {_class} ; "
             + $"{DataNames.Position} {last + 1 + index} ; {Time} ?now ; {ModelTerms.Value} {value} .\n"));
-
-    /// <returns>The position before the first event; null on a network without transactions.</returns>
-    async Task<long?> TryAppendAtomicallyAsync(List<Term> values, CancellationToken cancel)
-    {
-        try
-        {
-            return await _head.AppendAsync(values.Count, last => EventsAfter(last, values), cancel);
-        }
-        catch (Exception fault) when (AtomicUpdates.IsUnsupported(fault))
-        {
-            return null;
-        }
-    }
 
     async Task<long> AppendUnderLockAsync(List<Term> values, CancellationToken cancel)
     {

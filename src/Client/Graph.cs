@@ -26,7 +26,11 @@ public sealed class Graph : IDisposable
     /// <summary>The hyperedges of this graph.</summary>
     public Hyperedges Edges => new(this);
 
-    internal bool OffersTransactions => AtomicUpdates.AreOfferedBy(_endpoint);
+    /// <summary>Whether the endpoint has atomic updates of its own. The interface's default may forward to a store
+    /// without transactions.</summary>
+    internal bool OffersTransactions => _endpoint is MemoryEndpoint
+        || !_endpoint.GetType().GetInterfaceMap(typeof(ISparqlEndpoint)).TargetMethods.Any(static method
+            => method is { Name: nameof(ISparqlEndpoint.UpdateAtomicallyAsync), DeclaringType.IsInterface: true });
 
     /// <summary>The FROM clause, placed between SELECT and WHERE.</summary>
     internal string From => _name is null ? "" : $"FROM {_name} ";

@@ -15,7 +15,7 @@ public sealed class KeyValues
     public async Task<string?> GetAsync(string key, CancellationToken cancel = default)
     {
         var query = _sparql.Get(key);
-        // On a network without transactions, a query concurrent with a put may see its deletes before its inserts.
+        // In a store without transactions, a query concurrent with a put may see its deletes before its inserts.
         return ((await _graph.SelectAsync(query, cancel)).FirstOrDefault()
             ?? (await _graph.SelectAsync(query, cancel)).FirstOrDefault())?[0]!.Text;
     }

@@ -7,8 +7,6 @@ public sealed partial class MessageTests
 {
     static readonly string[] MayReadMessages =
     [
-        // A node of an earlier release sends only the text.
-        "AtomicUpdates",
         // A library or a guest's engine gives only the text.
         "CallResults", "CallRules", "Documents", "SqliteFaults", "UsageErrors",
         // A stored or released field begins with its code.

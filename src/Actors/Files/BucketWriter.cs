@@ -114,7 +114,7 @@ static class BucketWriter
         || (request is SetBucket set && RelaySettings.Excluded.Contains(set.Setting.Property()));
 
     // A put that lost against DeleteBucket removes its File and leaves its name. Objects that still have their File
-    // are kept, since an earlier release may have acknowledged them.
+    // are kept, since their puts may have been acknowledged.
     static IEnumerable<(string Key, Bytes32 File, bool IsNamed)> Orphans(string bucket, ObjectCatalog catalog)
         => catalog.VersionsOf(bucket).Where(one => catalog.File(one.File) is null);
 

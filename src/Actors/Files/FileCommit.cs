@@ -56,14 +56,9 @@ sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null) : IFilesR
 
 /// <summary>The File of a multipart upload. It is written only after all checks have passed, so that a refused
 /// completion leaves nothing behind and the next one may list other parts.</summary>
-/// <param name="BucketCreatedMs">Of the bucket in which the upload began, if known.</param>
-/// <param name="IsWritten">An earlier completion wrote it.</param>
-/// <param name="WriteAsync">Writes it if need be.</param>
-sealed record FileStaging(long? BucketCreatedMs, bool IsWritten, Func<Task<FilesFailed?>> WriteAsync)
-{
-    /// <summary>An upload in the shards, which the same fenced write ends.</summary>
-    public UploadRow? Shared { get; init; }
-}
+/// <param name="Upload">The same fenced write ends it.</param>
+/// <param name="WriteAsync">Writes the File if need be.</param>
+sealed record FileStaging(UploadRow Upload, Func<Task<FilesFailed?>> WriteAsync);
 
 /// <param name="Plan">The plan that was applied; its leftovers are not removed yet.</param>
 /// <param name="Rules">The bucket's configuration.</param>

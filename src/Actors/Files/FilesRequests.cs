@@ -1,9 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Services;
 
 namespace QuilActors.Actors.Files;
 
@@ -14,12 +12,6 @@ static class FilesRequests
         where T : notnull
         => await target.TryAsk(request, Deadlines.Shards) is { } reply ? FilesResult<T>.Of(request, reply)
             : new FilesFailed(FilesError.NoQuorum, "no majority of the replicas answered in time");
-
-    /// <returns>Null if the network has reached the level.</returns>
-    public static FilesFailed? RefuseBelow(this IActorContext context, int level, string what)
-        => LevelStatus.Of(context.System).Level >= level ? null
-            : new(FilesError.InvalidSetting, TableTransaction.LevelTooLow(level, what).Message)
-            { Code = "InvalidRequest" };
 
     /// <summary>Answers a client with the result of a task.</summary>
     /// <param name="error">Reports an exception.</param>

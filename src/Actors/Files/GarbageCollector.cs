@@ -32,12 +32,11 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     readonly FilesSettings _settings;
     readonly ShardClient _shards;
     readonly IActorRef _files;
-    readonly IActorRef _multipart;
     readonly Queue<Asker> _askers = new();
     bool _isAtWork;
     Asker? _asker;
 
-    GarbageCollector(FilesSettings settings, IActorRef multipart)
+    GarbageCollector(FilesSettings settings)
     {
         _settings = settings;
         _atoms = new(settings.Placement, settings.Indexes,
@@ -46,7 +45,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
                 Parameter = settings.Author,
             });
         _shards = new ShardClient(settings.Shards, settings.Placement);
-        (_files, _multipart) = (Context.Parent, multipart);
+        _files = Context.Parent;
         Receive<AtomsChanged>(message =>
         {
             _atoms.Take(message);
@@ -79,8 +78,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
     FileGarbage Garbage => _atoms.Now;
 
-    public static Props Props(FilesSettings settings, IActorRef multipart)
-        => NodeProps.Of(() => new GarbageCollector(settings, multipart));
+    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new GarbageCollector(settings));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -120,17 +118,15 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     {
         _isAtWork = true;
         _asker = _askers.Count > 0 ? _askers.Peek() : null;
-        Background.Pipe(() => LookAsync(_shards, _files, _multipart), Self, failure: _ => new Looked(null));
+        Background.Pipe(() => LookAsync(_shards, _files), Self, failure: _ => new Looked(null));
     }
 
     // List open uploads after the shards have caught up: one that finished earlier then has its File in them.
-    static async Task<Looked> LookAsync(ShardClient shards, IActorRef files, IActorRef multipart)
+    static async Task<Looked> LookAsync(ShardClient shards, IActorRef files)
     {
         if (await shards.AskAsync(new SyncShards()) is { IsOk: false })
             return new Looked(null);
-        var whole = await files.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);
-        var inParts = await multipart.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);
-        return new Looked([.. whole.Files, .. inParts.Files]);
+        return new Looked([.. (await files.Ask<OpenFiles>(GetOpenFiles.Instance, Patience)).Files]);
     }
 
     void Collect(HashSet<Bytes32>? open)

@@ -22,7 +22,7 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked, TimeSpan expected
     // Every plan of this change must give a new delete marker the same address.
     (Bytes32 Author, Instant Now, long Number)? _occasion;
 
-    bool IsAlwaysFenced => NamePlanner.MustHold(_change) || asked.Staging?.Shared is not null;
+    bool IsAlwaysFenced => NamePlanner.MustHold(_change) || asked.Staging is not null;
 
     public async Task<FilesResult<NameChanged>> RunAsync()
         => !IsAlwaysFenced && await WriteUnfencedAsync() is Decided decided ? decided.Result : await writer.RunAsync(
@@ -40,8 +40,6 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked, TimeSpan expected
         var planned = Plan(found.Value, isHeld: false);
         if (planned is not Decided { Result.Value.Plan: { } plan })
             return planned;
-        if (asked.Staging is { } staging && await staging.WriteAsync() is { } unstaged)
-            return new Decided(unstaged);
         // There may be nothing to delete only because of an earlier attempt that no majority has yet.
         var ops = plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)];
         // An older read may have missed a change of the bucket that waited only for a shorter lease.
@@ -70,7 +68,7 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked, TimeSpan expected
 
     async Task<FilesResult<WriteProposal<NameChanged>>> ProposeAsync()
     {
-        var upload = asked.Staging?.Shared;
+        var upload = asked.Staging?.Upload;
         var read = await writer.Manager.AskFilesAsync(new FindName(_change) { Upload = upload?.Body.Id });
         if (!read.IsOk)
             return read.Failure;
@@ -115,9 +113,9 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked, TimeSpan expected
     {
         if (found.HasUploadEnded)
             return SharedUpload.NotOpen;
-        if (asked.Staging?.BucketCreatedMs is { } created && created != found.BucketCreatedMs)
+        if (asked.Staging?.Upload.Body.BucketCreatedMs is { } created && created != found.BucketCreatedMs)
             return new FilesFailed(FilesError.NoSuchUpload, "the upload's bucket was deleted; start a new upload");
-        if (found.IsOwnRemoved || (found.Own is null && asked.Staging is { IsWritten: true }))
+        if (found.IsOwnRemoved)
             return new FilesFailed(FilesError.NoSuchUpload,
                 "an earlier request completed the upload, and the object has since been replaced or deleted");
         return found.Own is { } own && !own.Body.Attempts.SequenceEqual(put.Body.Attempts)

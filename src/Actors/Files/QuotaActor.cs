@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Quotas;
 
 namespace QuilActors.Actors.Files;
@@ -104,9 +103,8 @@ sealed class QuotaActor : ReceiveActor
 
     void Set(SetQuota request)
     {
-        var tooLow = Context.RefuseBelow(ChainLevel.Safety, "a storage quota");
         var (ops, used) = (StorageQuota.Setting(request.Subject, request.Quota), _atoms.Now.UsedBy(request.Subject));
         Context.Reply<QuotaSet>(
-            Sender, async () => (tooLow ?? await _shards.WriteAsync(ops)) is { } failed ? failed : new QuotaSet(used));
+            Sender, async () => await _shards.WriteAsync(ops) is { } failed ? failed : new QuotaSet(used));
     }
 }

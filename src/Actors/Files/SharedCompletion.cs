@@ -28,6 +28,11 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
             : answer;
     }
 
+    /// <summary>Null unless its key refers to the File. Any other File is that of an unfinished completion, or of one
+    /// that lost against an abort.</summary>
+    public static FileRow? ObjectOf(ObjectCatalog catalog, Bytes32 address) => catalog.File(address) is { } file
+        && catalog.StateOf(file.Body.Bucket, file.Body.Name, file.VersionId).Object?.Address == address ? file : null;
+
     async Task<FilesResult<ObjectStored>> AttemptAsync()
     {
         var read = await _upload.ReadAsync(Propose);
@@ -35,10 +40,7 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
             return read.Failure;
         var draft = read.Value;
         var put = new NameChange.Put(_file, draft.Body, null) { Condition = request.Condition, Cause = request.Cause };
-        var staging = new FileStaging(draft.Row.Body.BucketCreatedMs, IsWritten: false, () => StageAsync(draft))
-        {
-            Shared = draft.Row,
-        };
+        var staging = new FileStaging(draft.Row, () => StageAsync(draft));
         return await FileCommit.MakeAsync(writer.Shards, writer.Manager, new ChangeName(put) { Staging = staging },
             static changed => new ObjectStored(changed.Info!));
     }
@@ -47,7 +49,7 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
     {
         if (row.Plan is null)
         {
-            var upload = SharedUpload.StateOf(row, uploads.PartsOf(row, 0));
+            var upload = new MultipartUpload(row.Body, uploads.PartsOf(row, 0));
             return upload.Select(request, out var parts) is { } refusal ? refusal : new Draft(
                 row, upload.BodyOf(parts, request.Notes, now), [.. parts.SelectMany(static part => part.Blocks)]);
         }
@@ -63,7 +65,7 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
             return null;
         var plan = UploadAtoms.Plan(new PlanBody(_file, draft.Body), draft.Row.Atom.Id.Data, writer.Shards.Placement);
         var chosen = await _upload.WriteAsync<AtomContent>(draft.Row.PlanSubject, (_, row, intents)
-            => row.Plan is null ? new(intents, plan) { Writes = row.Choose(plan) }
+            => row.Plan is null ? new(intents, plan) { Writes = UploadRow.Choose(row.Atom, plan) }
             : row.Plan == plan.Key || row.Plan == draft.Row.Plan ? new(intents, plan)
             : new(intents, OtherPlan));
         var failed = chosen.Failure
@@ -72,10 +74,8 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
         return failed;
     }
 
-    // A File that no key refers to was left by a completion that lost against an abort.
     FilesResult<ObjectStored> Repeat(ObjectCatalog catalog)
-        => catalog.File(_file) is { } file && request.Describes(file.Body)
-            && catalog.StateOf(file.Body.Bucket, file.Body.Name, file.VersionId).Object?.Address == _file
+        => ObjectOf(catalog, _file) is { } file && request.Describes(file.Body)
             ? new ObjectStored(ObjectInfos.Of(file, catalog.RulesOf(file.Body.Bucket)))
             : SharedUpload.NotOpen;
 

@@ -30,23 +30,16 @@ sealed class SharedUpload(FencedWriter writer, Bytes32 id)
     public static readonly FilesFailed NotOpen = new(FilesError.NoSuchUpload,
         "the upload does not exist: it was completed or aborted, or its bucket was deleted");
 
-    /// <summary>The form in which the rules for all multipart uploads take it.</summary>
-    public static MultipartUpload StateOf(UploadRow row, IEnumerable<PartBody> parts)
+    public static UploadList List(UploadIndex uploads, ListUploads asked)
     {
-        var (uploadId, bucketCreatedMs, file) = row.Body;
-        var upload = new MultipartUpload(new UploadEvent.Opened(uploadId, file.Bucket, file.Name, file.Octet,
-            file.Metadata, file.WrappedKey, file.CreatedMs, bucketCreatedMs));
-        foreach (var part in parts)
-            upload.Apply(new UploadEvent.PartKept(uploadId, part.Number, part.Attempt.Id, part.Attempt.Size, part.Md5,
-                part.AtMs, part.Blocks, part.Checksum));
-        return upload;
+        var max = Math.Clamp(asked.Max, 0, FilesLimits.UploadItemsMax);
+        UploadInfo[] found = [.. uploads
+            .List(asked.Bucket, asked.Prefix, asked.KeyMarker, asked.UploadIdMarker ?? default)
+            .Select(static row => row.Body).Where(body => asked.Includes(body.Template.Name, body.Id)).Take(max + 1)
+            .Select(static body => new UploadInfo(body.Id, body.Template.Name,
+                Instant.FromUnixMilliseconds(body.Template.CreatedMs)) { Metadata = body.Template.Metadata })];
+        return new UploadList([.. found.Take(max)], found.Length > max);
     }
-
-    /// <summary>A page of uploads, and one more if it is truncated.</summary>
-    public static UploadInfo[] List(UploadIndex uploads, ListUploads asked) => [.. uploads
-        .List(asked.Bucket, asked.Prefix, asked.KeyMarker, asked.UploadIdMarker ?? default)
-        .Where(row => asked.Includes(row.Body.Template.Name, row.Body.Id))
-        .Take(Math.Clamp(asked.Max, 0, FilesLimits.UploadItemsMax) + 1).Select(static row => StateOf(row, []).Info)];
 
     public Task<FilesResult<UploadBegun>> OpenAsync(OpenMultipart message, Instant now)
     {
@@ -64,11 +57,9 @@ sealed class SharedUpload(FencedWriter writer, Bytes32 id)
             => catalog.Uploads.Find(id) is { } row && catalog.Uploads.IsOpen(row)
                 ? read(catalog.Uploads, row) : NotOpen));
 
-    public Task<FilesResult<PartList>> ListAsync(ListParts message) => ReadAsync<PartList>((uploads, row) =>
-    {
-        var max = Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax);
-        return StateOf(row, uploads.PartsOf(row, message.After).Take(max + 1)).List(message.After, max);
-    });
+    public Task<FilesResult<PartList>> ListAsync(ListParts message) => ReadAsync<PartList>((uploads, row)
+        => new MultipartUpload(row.Body, uploads.PartsOf(row, message.After))
+            .List(Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax)));
 
     /// <summary>A part that overlaps with the end of its upload is left to garbage collection.</summary>
     public async Task<FilesResult<PartStored>> KeepAsync(KeepPart message, Instant now)

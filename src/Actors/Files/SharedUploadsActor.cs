@@ -9,6 +9,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
+/// <summary>From the files manager, which has checked bucket and key. Answer: <see cref="UploadBegun"/>.</summary>
+sealed record OpenMultipart(
+    Bytes32 UploadId, string Bucket, string Key, string ContentType,
+    IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey, long BucketCreatedMs);
+
+/// <summary>To the files manager: start an upload actor for this part.</summary>
+sealed record StartPart(Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, DataKey? DataKey)
+    : IFilesRequest<PartBegun>;
+
 /// <summary>To the files manager: the abandoned ones among the next shared uploads, without a quorum read.</summary>
 sealed record FindAbandonedUploads(Bytes32 After, long IdleSinceMs) : IFilesRequest<AbandonedUploads>
 {
@@ -90,7 +99,7 @@ sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
 
     async Task<FilesResult<PartBegun>> BeginAsync(SharedUpload upload, BeginPart message)
     {
-        var read = await upload.ReadAsync((_, row) => SharedUpload.StateOf(row, []).Begin(message));
+        var read = await upload.ReadAsync((_, row) => new MultipartUpload(row.Body, []).Begin(message));
         return read.IsOk ? await _manager.AskFilesAsync(read.Value) : read.Failure;
     }
 

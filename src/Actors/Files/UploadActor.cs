@@ -22,7 +22,7 @@ abstract record UploadGoal
     public sealed record Part(Bytes32 UploadId, uint Number, IActorRef Multipart) : UploadGoal;
 }
 
-/// <summary>To the multipart store: an attempt at a part is complete.</summary>
+/// <summary>To <see cref="SharedUploadsActor"/>: an attempt at a part is complete.</summary>
 /// <remarks>Handled by <see cref="SharedUpload.KeepAsync"/>.</remarks>
 sealed record KeepPart(
     Bytes32 UploadId, uint Part, UInt128 Attempt, ulong Size, byte[] Md5, IReadOnlyList<Bytes32> Blocks,

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -53,15 +51,10 @@ sealed class GraphTransactions(
                 await commit.AcquireAsync(work);
             var (started, applied) = (Clock.Steady(system), _log.Applied);
             var view = await synced();
-            if (LevelStatus.Of(system).Level < ChainLevel.Transactions && !view.Has(_marker))
-            {
-                await prepare(view, canCommit: false);
-                return;
-            }
             var head = await _log.HeadAsync();
             if (head.Version == applied && (attempt > 0 || head.Lease is null))
             {
-                var writes = await prepare(view, canCommit: true);
+                var writes = await prepare(view);
                 if (writes.Parts.Count == 0 || await commit.TryCommitAsync(applied, writes.Parts))
                     return;
             }

@@ -227,8 +227,7 @@ sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInsp
                 _claims.Forward(new RemoteRequest(from, request));
                 break;
             case FencedAppend fenced when fenced.View == _ring.View:
-                // The shard may run on a machine of an earlier release, which knows only the inner request.
-                Pass(fenced.Append.Shard, from, fenced.Blobs.Count == 0 ? fenced.Append : fenced);
+                Pass(fenced.Append.Shard, from, fenced);
                 break;
             case FencedAppend or AppendBatches:
                 Answer(new HgRefused(HgRefusal.Unavailable, "this replica has a different set of active members"));

@@ -8,9 +8,6 @@ namespace QuilActors.Cli.Hypergraph;
 /// <summary>The chosen node as the endpoint of a <see cref="Graph"/>.</summary>
 sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
 {
-    AtomicUpdates Atomic => field ??= new((atomic, update, cancel)
-        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, atomic), update, cancel));
-
     /// <summary>Builds a command that works on the default graph, or the one named by <c>--graph</c>, of a node or
     /// of a private space.</summary>
     public static Command VerbOf(
@@ -50,7 +47,7 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
         => StoreAsync(GraphRoutes.Update, update, cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
-        => Atomic.SendAsync(update, cancel);
+        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, "true"), update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {

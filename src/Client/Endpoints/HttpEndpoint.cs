@@ -39,9 +39,6 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         _http.DefaultRequestHeaders.Authorization = credentials;
     }
 
-    AtomicUpdates Atomic => field ??= new((atomic, update, cancel)
-        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, atomic), update, cancel));
-
     public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
     {
         using var answer = await PostAsync(
@@ -53,7 +50,7 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         => StoreAsync(GraphRoutes.Update, update, cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
-        => Atomic.SendAsync(update, cancel);
+        => StoreAsync(GraphRoutes.Update.With(GraphRoutes.Atomic, "true"), update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {

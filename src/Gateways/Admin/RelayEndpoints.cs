@@ -1,14 +1,11 @@
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Spaces;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Spaces;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Gateways.Admin;
@@ -44,8 +41,6 @@ sealed class RelayEndpoints(AdminContext context) : ICommandPalette
         var quota = new StorageQuota(bucket, "bucket", bucket, http.Number(RelayRoutes.Quota));
         var settings = new RelaySettings(IsEnabled: true, http.Flag(RelayRoutes.Open),
             http.Number(RelayRoutes.SpaceBytes), (int)http.Number(RelayRoutes.Creations));
-        if (LevelStatus.Of(context.System).Level < ChainLevel.Integrity)
-            throw AdminException.BadRequest(TableTransaction.LevelTooLow(ChainLevel.Integrity, "a relay").Message);
         await Files.RequireWritableAsync(bucket, cancel);
         await Files.TryCreateBucketAsync(bucket, cancel);
         if ((await Files.AskAsync(new HeadBucket(bucket), cancel)).Rules.Relay is null)

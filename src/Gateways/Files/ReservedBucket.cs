@@ -5,8 +5,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Gateways.Files;
 
 /// <summary>The bucket that holds the files and receipts of apps. Its policy lets only the root key read, and nobody
-/// write; members of earlier releases enforce that too. A user's bucket that had the name before it was reserved lacks
-/// this policy, and remains an ordinary bucket.</summary>
+/// write. A user's bucket of that name lacks this policy, and remains an ordinary bucket.</summary>
 static class ReservedBucket
 {
     public const string Explanation = $"the bucket {AppNames.Bucket} is reserved for the files of apps";

@@ -5,7 +5,6 @@ using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
@@ -83,7 +82,6 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
         {
             S3Rights.RequireNotDenied(request, "PutBucketOwnershipControls");
             settings.Add(new(request.Bucket, BucketSetting.Ownership, OwnershipControls.Of(ownership)));
-            await RequireOwnershipLevelAsync(request);
         }
         var hasLock = request.Signed.Header("x-amz-bucket-object-lock-enabled") is "true" or "True";
         if (hasLock)
@@ -141,8 +139,6 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
             text = StatusOf(text);
             AuditedRequest.Of(request.Http).Note($"status={text}");
         }
-        if (document.Setting == BucketSetting.Ownership)
-            await RequireOwnershipLevelAsync(request);
         if (request.Signed.Header(TransitionHeader) is not ("" or TransitionSize) and var size)
             throw SettingXml.NotOffered($"the minimum size for transitions {size}");
         if (document.Setting == BucketSetting.Policy)
@@ -159,9 +155,6 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
         await files.AskAsync(new SetBucket(request.Bucket, document.Setting, null), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
-
-    Task RequireOwnershipLevelAsync(S3Request request) => services()?.RequireLevelAsync(
-        ChainLevel.Deployments, "a bucket's object ownership", request.Aborted) ?? Task.CompletedTask;
 
     string TagsOfNewBucket(string configuration)
     {

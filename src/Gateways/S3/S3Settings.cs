@@ -24,7 +24,7 @@ sealed record S3Settings
     /// <summary>The owner of all buckets and objects, the same at every node.</summary>
     public string OwnerId { get; init; } = Bytes32.Zero.ToString();
 
-    /// <summary>The owner that earlier releases named at this node. A saved ACL may still name it.</summary>
+    /// <summary>This node's address, which a saved ACL may name as the owner.</summary>
     internal string? FormerOwnerId { get; init; }
 
     /// <summary>The limits for GET and HEAD.</summary>

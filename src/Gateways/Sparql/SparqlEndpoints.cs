@@ -75,7 +75,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         {
             null or "0" or "false" => Atomicity.Default,
             "" or "1" or "true" => Atomicity.Required,
-            _ => throw AdminException.BadRequest(AtomicRefusals.InvalidValue),
+            _ => throw AdminException.BadRequest("atomic must be true or false"),
         });
     }
 

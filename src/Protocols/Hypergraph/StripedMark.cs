@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The register that says that holders keep an atom's blob, so that replicas need not. It is never cleared,
-/// and written only from chain level 2 on. It names no stripe, because a late write could name a deleted one.</summary>
+/// <summary>The register that says that holders keep an atom's blob, so that replicas need not. It is never cleared.
+/// It names no stripe, because a late write could name a deleted one.</summary>
 static class StripedMark
 {
     public static readonly Bytes32 Property = Names.PropertyId("urn:quilactors:os-ext#striped");

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
@@ -110,21 +109,22 @@ sealed class GraphDatabase : IAsyncDisposable
     internal async Task<Stored> ChangeAsync(
         Func<IQuadSource, Task<Changes>> change, bool reads, Atomicity atomicity, CancellationToken cancel)
     {
+        if (Transactions is null && atomicity == Atomicity.Required)
+            throw new GraphException(GraphFault.Unavailable, "atomic updates need the service table");
         using var alone = await _updating.EnterAsync(cancel);
         var stored = new Stored(0, 0);
         // Even a blind write syncs first: its timestamps must be later than those of all acknowledged writes.
         if (Transactions is null)
-            await PrepareAsync(await _writer.SyncedViewAsync(), canCommit: false);
+            await PrepareAsync(await _writer.SyncedViewAsync());
         else
             await Transactions.RunAsync(_writer.SyncedViewAsync, PrepareAsync, cancel);
         return stored;
 
-        Task<WriteSet> PrepareAsync(GraphView view, bool canCommit)
-            => atomicity == Atomicity.Required && !canCommit ? throw NoTransactions()
-                : reads ? _index.UseAsync(view, (source, _) => EvaluateAsync(source, view, canCommit), cancel)
-                : EvaluateAsync(new QuadSet(), view, canCommit);
+        Task<WriteSet> PrepareAsync(GraphView view) => reads
+            ? _index.UseAsync(view, (source, _) => EvaluateAsync(source, view), cancel)
+            : EvaluateAsync(new QuadSet(), view);
 
-        async Task<WriteSet> EvaluateAsync(IQuadSource source, GraphView view, bool canCommit)
+        async Task<WriteSet> EvaluateAsync(IQuadSource source, GraphView view)
         {
             var changes = await change(source);
             if (changes.Inserted.Any() && IsDiskFull())
@@ -132,17 +132,13 @@ sealed class GraphDatabase : IAsyncDisposable
                 throw new GraphException(GraphFault.DiskFull, "the disk is full, except for the journal's reserve",
                     "free space on the node's disk, or delete objects or statements");
             }
-            var writes = canCommit ? GraphWriter.WriteSetOf(changes, view, atomicity) : null;
+            var writes = Transactions is null ? null : GraphWriter.WriteSetOf(changes, view, atomicity);
             stored = writes is null
                 ? await _writer.WriteBatchesAsync(changes, view)
                 : new Stored(writes.Inserted, writes.Deleted);
             return writes ?? WriteSet.Empty;
         }
     }
-
-    static GraphException NoTransactions() => new(GraphFault.Unavailable,
-        $"{AtomicRefusals.NoTransactions} chain level {ChainLevel.Transactions}",
-        "upgrade all members, then run `quil upgrade finish`");
 
     Task<GraphView> SnapshotAsync()
         => Transactions?.SnapshotAsync(_writer.SyncedViewAsync) ?? _writer.SyncedViewAsync();

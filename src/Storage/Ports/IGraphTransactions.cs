@@ -4,9 +4,7 @@ using QuilActors.Protocols.Os;
 namespace QuilActors.Storage.Ports;
 
 /// <summary>Evaluates an update on a snapshot. It runs again after a conflict.</summary>
-/// <param name="view">The snapshot.</param>
-/// <param name="canCommit">False if the network's level has no transactions; the result must then be empty.</param>
-delegate Task<WriteSet> PrepareWrites(GraphView view, bool canCommit);
+delegate Task<WriteSet> PrepareWrites(GraphView view);
 
 /// <summary>Strictly serializable access to the graphs. The function <c>synced</c> does a quorum read of the shards and
 /// returns their local state. Errors are <see cref="GraphException"/>s.</summary>

@@ -3,7 +3,6 @@ using System.Text;
 using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 
@@ -53,7 +52,7 @@ public sealed class FencedWriteTests
     public void Concurrent_histories_are_linearizable_even_when_claims_are_lost(
         int seed, bool isVersioned, int distanceMs = 0)
     {
-        var net = new VirtualFiles(seed) { Level = distanceMs > 0 ? ChainLevel.Resilience : ChainLevel.Initial };
+        var net = new VirtualFiles(seed);
         var parents = new Dictionary<string, string>();
         var refused = new HashSet<string>();
         var observed = new List<(TimeSpan Start, TimeSpan End, string Value)>();

@@ -3,7 +3,6 @@ using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Tests.Shards;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
@@ -36,7 +35,7 @@ public sealed class LaggingMemberTests
     [Fact]
     public async Task A_member_that_is_indexing_a_snapshot_forwards_reads()
     {
-        await using var cluster = new TestCluster(2, level: ChainLevel.Resilience);
+        await using var cluster = new TestCluster(2);
         var node = cluster[0];
         await node.AskAsync<BucketCreated>(new CreateBucket("docs"));
         await node.UploadAsync("docs", "k", [7]);
@@ -83,10 +82,6 @@ public sealed class LaggingMemberTests
     });
 
     [Fact]
-    public void It_forwards_nothing_while_members_may_run_an_earlier_release()
-        => Run(3, async net => Assert.Equal("NoQuorum", await net[2].GetAsync("docs", "k")), ChainLevel.Safety);
-
-    [Fact]
     public void Every_field_of_an_object_is_forwarded_and_a_truncated_answer_is_refused()
     {
         var (read, time) = (new HeadObject("docs", "k"), Instant.FromUnixMilliseconds(5));
@@ -112,9 +107,9 @@ public sealed class LaggingMemberTests
 
     static string Json(object? answer) => JsonSerializer.Serialize(answer);
 
-    static void Run(int members, Func<VirtualFiles, Task> test, int level = ChainLevel.Resilience)
+    static void Run(int members, Func<VirtualFiles, Task> test)
     {
-        var net = new VirtualFiles(count: members) { Level = level };
+        var net = new VirtualFiles(count: members);
         net.Run(async () =>
         {
             await net[0].AskAsync<BucketCreated>(new CreateBucket("docs") { HasLock = true });

@@ -1,6 +1,5 @@
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -15,7 +14,7 @@ public sealed class RoundTripTests
     static readonly ObjectCondition Absent = new() { NoneMatch = [ObjectCondition.Any] };
     static readonly TimeSpan LongLease = TimeSpan.FromMilliseconds(3200);
 
-    readonly VirtualFiles _net = new() { Level = ChainLevel.Resilience };
+    readonly VirtualFiles _net = new();
 
     [Theory]
     [InlineData(50, 0)]
@@ -63,12 +62,10 @@ public sealed class RoundTripTests
     });
 
     [Theory]
-    [InlineData(ChainLevel.Resilience, 450, "3200")]
-    [InlineData(ChainLevel.Resilience, 50, null)]
-    [InlineData(ChainLevel.Safety, 450, null)]
-    public void The_lease_is_stored_only_if_needed_and_known_to_all_members(int level, int ms, string? stored)
+    [InlineData(450, "3200")]
+    [InlineData(50, null)]
+    public void The_lease_is_stored_only_if_needed(int ms, string? stored)
     {
-        _net.Level = level;
         _net.Run(async () =>
         {
             await SpreadAsync(ms, 0);

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using QuilActors.Actors.Files;
+using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Os;

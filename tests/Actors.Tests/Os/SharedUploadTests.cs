@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -14,7 +13,7 @@ public sealed class SharedUploadTests
 {
     const int MinuteMs = 60_000;
 
-    readonly VirtualFiles _net = new() { Level = ChainLevel.Deployments };
+    readonly VirtualFiles _net = new();
 
     [Fact]
     public void The_other_nodes_finish_an_upload_whose_first_node_is_gone() => Run(async () =>
@@ -138,23 +137,12 @@ public sealed class SharedUploadTests
     });
 
     [Fact]
-    public void An_upload_from_before_the_upgrade_stays_with_its_node()
+    public void Finished_parts_do_not_count_as_open_uploads() => Run(async () =>
     {
-        _net.Level = ChainLevel.Stripes;
-        Run(async () =>
-        {
-            var old = await UploadAsync("b");
-            var refusal = Assert.IsType<FilesFailed>(await CompleteAsync(1, old));
-            Assert.Contains("quil upgrade finish", refusal.Message, StringComparison.Ordinal);
-            _net.Level = ChainLevel.Deployments;
-            _net[0].Restart();
-            Bytes32[] shared = [await UploadAsync("a"), await UploadAsync("c")];
-            Assert.Equal([shared[0], old, shared[1]], (await ListAsync(0)).Select(upload => upload.UploadId));
-            Assert.IsType<ObjectStored>(await CompleteAsync(0, old));
-            // This node has not learned of the new level yet.
-            Assert.IsType<ObjectStored>(await CompleteAsync(1, shared[0]));
-        });
-    }
+        var id = await BeginAsync("k");
+        for (var i = 0; i <= FilesManager.UploadsMax; i++)
+            Assert.IsType<PartStored>(await PartAsync(0, id, "first"));
+    });
 
     [Fact]
     [Trait("speed", "slow")]

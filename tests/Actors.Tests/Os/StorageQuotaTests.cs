@@ -1,7 +1,5 @@
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
-using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;
@@ -11,7 +9,7 @@ public sealed class StorageQuotaTests
 {
     static readonly byte[] Md5 = new byte[16];
 
-    readonly VirtualFiles _net = new() { Level = ChainLevel.Safety };
+    readonly VirtualFiles _net = new();
 
     [Fact]
     public void A_full_bucket_allows_overwrites_and_a_deletion_through_any_node_makes_room() => Run(async () =>
@@ -120,22 +118,6 @@ public sealed class StorageQuotaTests
 
         Assert.True(await FitsAsync(0, id, 60, new CompleteUpload(id, Md5, 60)));
     });
-
-    [Fact]
-    public void Quotas_and_customer_keys_need_the_level()
-    {
-        var old = new VirtualFiles { Level = ChainLevel.Deployments };
-        var sealedUpload = new BeginUpload(
-            "docs", "a", "", new Dictionary<string, string> { [ObjectKey.CustomerNote] = "" });
-        old.Run(async () =>
-        {
-            foreach (var request in (object[])[new SetQuota("docs", new("docs", "bucket", "docs", 1)), sealedUpload])
-            {
-                var refused = await old[0].AskAsync<FilesFailed>(request);
-                Assert.Contains("quil upgrade finish", refused.Message, StringComparison.Ordinal);
-            }
-        });
-    }
 
     void Run(Func<Task> test) => _net.Run(async () =>
     {

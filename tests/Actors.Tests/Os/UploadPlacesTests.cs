@@ -17,11 +17,8 @@ public sealed class UploadPlacesTests : IAsyncDisposable
 {
     static readonly byte[] EmptyMd5 = MD5.HashData([]);
 
-    readonly MemoryJournal _journal = new();
-    readonly MemorySnapshots _snapshots = new();
-    ActorSystem _system = null!;
-
-    public UploadPlacesTests() => StartSystem();
+    readonly ActorSystem _system = NodeSystem.Create(
+        "places", new EventStoresSetup(new MemoryJournal(), new MemorySnapshots()));
 
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
@@ -30,15 +27,8 @@ public sealed class UploadPlacesTests : IAsyncDisposable
     public async Task Ten_thousand_uploads_in_a_row_hold_no_place()
     {
         var files = Start();
-        var multipart = await AskAsync<UploadBegun>(files, Begin("parts") with { Multipart = true });
         for (var i = 0; i < 10_000; i++)
         {
-            if (i % 5 == 0)
-            {
-                var part = await AskAsync<PartBegun>(files, new BeginPart(multipart.UploadId, 1));
-                await AskAsync<PartStored>(files, new CompletePart(part.PartUploadId, EmptyMd5, 0));
-                continue;
-            }
             var begun = await AskAsync<UploadBegun>(files, Begin($"{i}"));
             if (i % 5 == 1)
                 await AskAsync<UploadAborted>(files, new AbortUpload(begun.UploadId));
@@ -97,66 +87,6 @@ public sealed class UploadPlacesTests : IAsyncDisposable
         Assert.Null(finished.Find(Id(0)));
         Assert.Equal(1, finished.Find(Id(1)));
         Assert.Equal(FinishedUploads.Max, finished.Find(Id(FinishedUploads.Max)));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Multipart_uploads_that_were_left_lying_give_way_to_new_ones(bool areLeft)
-    {
-        var files = Start(settings => areLeft ? settings with { MultipartIdle = TimeSpan.Zero } : settings);
-        var begin = Begin("k") with { Multipart = true };
-        var first = (await AskAsync<UploadBegun>(files, begin)).UploadId;
-        for (var i = 1; i < MultipartStore.OpenMax; i++)
-            await AskAsync<UploadBegun>(files, begin);
-        await AskAsync<PartList>(files, new ListParts(first, 0, 1));
-        if (areLeft)
-        {
-            await AskAsync<UploadBegun>(files, begin);
-            Assert.Equal(FilesError.NoSuchUpload,
-                (await AskAsync<FilesFailed>(files, new ListParts(first, 0, 1))).Error);
-        }
-        else
-        {
-            Assert.Equal(FilesError.Busy, (await AskAsync<FilesFailed>(files, begin)).Error);
-        }
-    }
-
-    [Fact]
-    public async Task Uploads_that_are_over_leave_the_journal_and_what_counts_outlives_it()
-    {
-        var files = Start();
-        var begin = Begin("k") with { Multipart = true };
-        var open = (await AskAsync<UploadBegun>(files, begin)).UploadId;
-        var part = await AskAsync<PartBegun>(files, new BeginPart(open, 1));
-        await AskAsync<PartStored>(files, new CompletePart(part.PartUploadId, EmptyMd5, 0));
-        var aborted = 2 * MultipartStore.SnapshotEvents;
-        for (var i = 0; i < aborted; i++)
-        {
-            var begun = await AskAsync<UploadBegun>(files, begin);
-            await AskAsync<UploadAborted>(files, new AbortUpload(begun.UploadId));
-        }
-        var complete = new CompleteMultipart(open, [new PartReference(1, EmptyMd5)]);
-        var other = (await AskAsync<UploadBegun>(files, begin)).UploadId;
-        var stored = await AskAsync<ObjectStored>(files, complete);
-
-        await _system.Terminate();
-        StartSystem();
-        files = Start();
-        Assert.Equal(stored.Info.ETag, (await AskAsync<ObjectStored>(files, complete)).Info.ETag);
-        Assert.Equal([other],
-            (await AskAsync<UploadList>(files, new ListUploads("docs", "", 10))).Items.Select(item => item.UploadId));
-        var events = 0;
-        await foreach (var _ in _journal.Replay("os/files/multipart", 1, long.MaxValue, long.MaxValue))
-            events++;
-        // The last deletion may be under way.
-        Assert.InRange(events, 1, 3 * MultipartStore.SnapshotEvents);
-    }
-
-    void StartSystem()
-    {
-        _system = NodeSystem.Create("places", new EventStoresSetup(_journal, _snapshots));
-        FilesManager.RegisterCodecs(_system);
     }
 
     IActorRef Start(Func<FilesSettings, FilesSettings>? change = null)

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Actors.Files;
+using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -47,20 +47,6 @@ public sealed class UploadRaceTests
         Fails(FilesError.NoSuchUpload, await CompleteAsync(id, "first"));
         Assert.Equal("newer", await _net[2].GetAsync("docs", "k"));
     });
-
-    [Fact]
-    public void An_upload_of_one_node_that_is_being_completed_takes_no_part_and_no_abort()
-    {
-        _net.Level = Protocols.Consensus.ChainLevel.Initial;
-        Run(async () =>
-        {
-            var id = await UploadAsync("k", "first");
-            var completion = CompleteAsync(id, "first", Absent);
-            Fails(FilesError.Busy, await _net[0].AskAsync(new AbortUpload(id)));
-            Fails(FilesError.Busy, await PartAsync(id, "other"));
-            Assert.IsType<ObjectStored>(await completion);
-        });
-    }
 
     [Fact]
     public void An_abort_after_the_start_of_a_completion_leaves_the_object() => Run(async () =>

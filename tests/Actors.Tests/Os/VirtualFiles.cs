@@ -45,9 +45,6 @@ sealed class VirtualFiles
 
     public FilesQuota Quota { get; }
 
-    /// <summary>The chain level of each node from its next start on.</summary>
-    public int Level { get; set; } = ChainLevel.Highest;
-
     public Func<int> LatencyMs { get; set; } = () => HopMs;
 
     /// <summary>Every claim is granted, as if the lock tables were lost all the time.</summary>
@@ -112,6 +109,8 @@ sealed class VirtualFiles
 
         public MemoryBlobs Blobs => _blobs;
 
+        public MemoryJournal Journal => _journal;
+
         public TimeSpan ClockOffset { get; set; }
 
         /// <summary>How long each write of the files layer stalls before it reaches its shard.</summary>
@@ -146,8 +145,9 @@ sealed class VirtualFiles
             _process = new Process(world._clock, this);
             var system = VirtualSystems.Start(_process, "node", new EventStoresSetup(_journal, _snapshots),
                 new NodeSystemSetup { Random = new SimRandom(0, "node"), MeasuresTimes = false }, throughput: 100);
-            FilesManager.RegisterCodecs(system);
-            LevelStatus.Of(system).Raise(world.Level);
+            ShardCodecs.Register(system);
+            OsSupervisor.RegisterCodecs(system);
+            LevelStatus.Of(system).Raise(ChainLevel.Highest);
             var rollback = RollbackStatus.Of(system);
             rollback.Publish(verdict);
             system.EventStream.Subscribe(system.ActorOf(NodeProps.Of(() => new WarningLog(this))), typeof(Warning));

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;

@@ -148,28 +148,6 @@ public sealed class BlobManagerTests : VirtualTest
         Assert.Equal(matches ? 1 : 0, _blobs.Count);
     }
 
-    [Fact]
-    public void Replicas_of_an_earlier_release_get_blocks_without_a_root_for_a_while()
-    {
-        var roots = 0;
-        _net.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
-        {
-            var send = (SendRequest)message;
-            var isPlain = send.Payload.Span.SequenceEqual(new PutBlob(Hash, Data).EncodeParts().Head.Span);
-            roots += isPlain ? 0 : 1;
-            HgReply reply = isPlain ? new BlobStored() : new HgRefused(HgRefusal.Malformed, "");
-            sender.Tell(new ResponseReceived(send.To, reply.Encode()), _net.Ref);
-            return AutoPilot.KeepRunning;
-        }));
-        foreach (var expected in (int[])[2, 2, 4])
-        {
-            _keeper.Tell(new StoreBlob(Hash, Data) { Tree = BlobTrees.Hash(Data) }, TestActor);
-            Expect<BlobKept>();
-            Run(BlobTransfers.WithoutRootFor * 0.6);
-            Assert.Equal(expected, roots);
-        }
-    }
-
     /// <summary>Answers the next request, which must be to this member; null is no answer.</summary>
     void Answer(Bytes32 member, HgReply? reply)
     {

@@ -1,10 +1,8 @@
 using Akka.Persistence;
 using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
@@ -30,7 +28,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
     static readonly string Stream = new ShardName(Vocabulary.App, 0).JournalId;
 
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-compaction-");
-    readonly TestCluster _cluster = new(1, Hang.Limit, new ChainProbe(), level: ChainLevel.Safety);
+    readonly TestCluster _cluster = new(1, Hang.Limit, new ChainProbe());
     readonly FaultyJournal _faulty = new();
     int _lsmFolder;
 
@@ -164,11 +162,14 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Until_the_level_rises_a_snapshot_has_the_released_format()
+    public async Task A_snapshot_of_one_page_is_read_and_replaced_by_a_paged_one()
     {
-        Assert.Equal("hg.past", (await CompactAsync(ChainLevel.Safety)).Manifest);
+        var paged = Node.Tune;
+        Node.Tune = static settings => settings with { PastEventBytes = int.MaxValue };
+        Assert.Equal("hg.past", (await CompactAsync()).Manifest);
         Assert.Equal(int.MaxValue, _faulty.PagesUntilHang);
 
+        Node.Tune = paged;
         await AssertRebuildsAsync();
         await WriteAsync(Few, times: 2);
         await GoOnAsync(async () => await SnapshotAsync() is PagedSnapshot);
@@ -243,9 +244,9 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
             + (await ((IJournalCatalog)database.Journal).Streams("", 100)).Single(one => one.Id == Stream).Bytes;
     }
 
-    async Task<SnapshotRow> CompactAsync(int level = ChainLevel.Highest)
+    async Task<SnapshotRow> CompactAsync()
     {
-        await StartAsync(level: level);
+        await StartAsync();
         await WriteAsync(Few, times: 3);
         await GoOnAsync(async () => await RowAsync() is not null);
         return (await RowAsync())!;
@@ -281,13 +282,12 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         Assert.Equal(before, await OpsAsync());
     }
 
-    async Task StartAsync(bool losesLsm = false, int level = ChainLevel.Highest)
+    async Task StartAsync(bool losesLsm = false)
     {
         if (Node.IsUp)
             await Node.StopAsync();
         _lsmFolder += losesLsm ? 1 : 0;
         Node.Start(lsm: new ShelfFolder(Path.Combine(_folder.FullName, $"{_lsmFolder}")));
-        LevelStatus.Of(Node.System).Raise(level);
         await Node.AskShardsAsync<ShardsSynced>(new SyncShards());
     }
 

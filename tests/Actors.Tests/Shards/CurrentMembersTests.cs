@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
@@ -33,7 +32,7 @@ public sealed class CurrentMembersTests
             new NodeSystemSetup { Random = new SimRandom(0, "node"), MeasuresTimes = false }, throughput: 100);
         var answer = clock.Await(async () =>
         {
-            FilesManager.RegisterCodecs(system);
+            ShardCodecs.Register(system);
             var settings = new ShardSettings
             {
                 Signer = Signers[0],

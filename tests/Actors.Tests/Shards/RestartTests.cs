@@ -41,7 +41,7 @@ public sealed class RestartTests
         var other = new OpSigner(Enumerable.Repeat((byte)2, 32).ToArray());
         var journal = new MemoryJournal();
         using var system = NodeSystem.Create("node", new EventStoresSetup(journal, new MemorySnapshots()));
-        FilesManager.RegisterCodecs(system);
+        ShardCodecs.Register(system);
         var isAsked = new TaskCompletionSource();
         var shards = system.ActorOf(ShardRegion.Props(new ShardSettings
         {

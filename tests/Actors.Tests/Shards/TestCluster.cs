@@ -134,7 +134,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
     public void Start(StateVerdict? verdict = null, IShelfStore? lsm = null)
     {
         _system = NodeSystem.Create("node", Stores);
-        FilesManager.RegisterCodecs(_system);
+        ShardCodecs.Register(_system);
         RollbackStatus.Of(_system).Publish(verdict ?? StateVerdict.Intact);
         LevelStatus.Of(_system).Raise(cluster.Level);
         var net = _system.ActorOf(NodeProps.Of(() => new TestNet(cluster, Peer)), "net");

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Machines;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Machines;
@@ -28,7 +27,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         _node = node;
         _first = Machine(static (_, line) => line.Tell(new CloseLine()));
         _hall = NodeSystem.Create("hall", node.Stores);
-        FilesManager.RegisterCodecs(_hall);
+        ShardCodecs.Register(_hall);
         _seats = _hall.ActorOf(ShardHall.Props(new ShardSettings
         {
             Signer = node.Signer,
@@ -46,7 +45,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
     public int Given => Volatile.Read(ref _given);
 
     /// <summary>The chain level that the second machine knows.</summary>
-    public int Level => LevelStatus.Of(_hall).Level;
+    public int Level => LevelStatus.Of(_hall).Chain;
 
     /// <summary>Whether the second machine is asked.</summary>
     public bool IsSpread { get; set; } = true;

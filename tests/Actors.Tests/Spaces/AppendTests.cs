@@ -3,7 +3,6 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
 using QuilActors.Actors.Tests.Os;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Spaces;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
@@ -180,14 +179,6 @@ public sealed class AppendTests : RelayTest
         var failed = await Net[1].AskAsync<FilesFailed>(new CompleteUpload(begun.UploadId, new byte[16], 0));
         Assert.Equal(FilesError.Locked, failed.Error);
     });
-
-    [Fact]
-    public void A_relay_needs_the_upgrade()
-    {
-        Net.Level = ChainLevel.Integrity - 1;
-        Net.Run(async () => Assert.Contains(
-            "quil upgrade finish", (await Net[0].AskAsync<FilesFailed>(new SetRelay(Bucket, Settings))).Message));
-    }
 
     [Fact]
     public void Neither_traces_nor_keys_show_an_id_or_the_name_of_a_welcome() => Run(async () =>

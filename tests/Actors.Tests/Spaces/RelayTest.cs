@@ -2,7 +2,6 @@ using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
 using QuilActors.Actors.Tests.Os;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Spaces;
@@ -18,7 +17,7 @@ public abstract class RelayTest
 
     private protected static readonly RelaySettings Settings = new(IsEnabled: true, IsOpen: true, SpaceBytes, 1);
 
-    private protected VirtualFiles Net { get; } = new() { Level = ChainLevel.Integrity };
+    private protected VirtualFiles Net { get; } = new();
 
     private protected SampleSpace Space { get; } = SampleSpace.Named(Bucket, "club");
 

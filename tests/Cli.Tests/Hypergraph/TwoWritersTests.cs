@@ -137,38 +137,6 @@ public sealed class TwoWritersTests : IDisposable
         Assert.Equal(string.Join(' ', all.Select(one => $"{one.Position}{one.Value}")), await ReadAsync());
     }
 
-    [Fact]
-    public async Task A_writer_takes_the_lock_until_the_network_has_transactions()
-    {
-        var log = AtomicLog;
-        Atomic.Before = () => throw new GraphException(
-            GraphFault.Unavailable, "atomic updates and compare-and-set need chain level 3");
-        await log.AppendAsync("a");
-        await log.AppendAsync("b");
-        Assert.Equal(("1a 2b", "QA" + "QUQQUU" + "QA"), (await ReadAsync(), Atomic.Requests));
-    }
-
-    [Theory]
-    [InlineData(true, "probe true true")]
-    [InlineData(false, "probe probe")]
-    public async Task A_node_that_ignores_the_parameter_gets_no_atomic_update(bool understands, string expected)
-    {
-        var sent = new List<string>();
-        var updates = new AtomicUpdates((atomic, update, cancel) =>
-        {
-            sent.Add(atomic);
-            return understands && atomic != "true"
-                ? throw new GraphException(GraphFault.Syntax, "atomic must be true or false")
-                : _endpoint.UpdateAsync(update, cancel);
-        });
-        for (var i = 0; i < 2; i++)
-        {
-            var fault = await Record.ExceptionAsync(() => updates.SendAsync("CLEAR DEFAULT", default));
-            Assert.True(understands ? fault is null : AtomicUpdates.IsUnsupported(fault!));
-        }
-        Assert.Equal(expected, string.Join(' ', sent));
-    }
-
     async Task<string> ReadAsync()
         => string.Join(' ', await Log.ReadAsync().Select(one => $"{one.Position}{one.Value}").ToListAsync());
 

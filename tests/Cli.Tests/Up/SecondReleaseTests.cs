@@ -1,10 +1,12 @@
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Npgsql;
-using QuilActors.Actors.Files;
+using QuilActors.Actors.Migrations;
 using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Os;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Lsm;
 using QuilActors.Tests.Shared;
@@ -32,6 +34,7 @@ public sealed class SecondReleaseTests
 
         await home.RunAsync([], async layout =>
         {
+            await CompleteUploadAsync(home, layout);
             var acls = await Task.WhenAll(layout.Nodes.Select(node
                 => S3Curl.RunAsync([], AccessKey.Read(layout.AccessKeyFile), node.GatewayUrl + "/docs?acl=")));
             Assert.Contains("<Owner>", Assert.Single(acls.Distinct()), StringComparison.Ordinal);
@@ -59,7 +62,11 @@ public sealed class SecondReleaseTests
             "quil.journal.store=postgres", $"quil.journal.postgres.host={server.Folder}",
             $"quil.journal.postgres.user={PostgresServer.User}", "quil.journal.postgres.database=postgres",
         ];
-        await home.RunAsync(settings, _ => RealNodes.Quil(home.Folder, "journal", "verify"));
+        await home.RunAsync(settings, async layout =>
+        {
+            await CompleteUploadAsync(home, layout);
+            await RealNodes.Quil(home.Folder, "journal", "verify");
+        });
     }
 
     [Fact]
@@ -127,10 +134,24 @@ public sealed class SecondReleaseTests
         var events = records.Where(record => record.Manifest == "os.upload")
             .Select(record => (UploadEvent)new UploadEventCodec().Decode(record.Payload))
             .Where(one => one.UploadId.ToString() == (string?)expected["UploadId"]).ToList();
-        var upload = new MultipartUpload((UploadEvent.Opened)events[0]);
-        upload.Apply((UploadEvent.PartKept)Assert.Single(events.Skip(1)));
-        var part = Assert.Single(upload.List(0, 10).Items);
+        var opened = Assert.IsType<UploadEvent.Opened>(events[0]);
+        var part = Assert.IsType<UploadEvent.PartKept>(Assert.Single(events.Skip(1)));
         Assert.Equal(($"{expected["Key"]}", (ulong)expected["Size"]!, $"{expected["ETag"]}".Trim('"')),
-            (upload.Opened.Key, part.Size, Convert.ToHexStringLower(part.Md5)));
+            (opened.Key, part.Size, Convert.ToHexStringLower(ETags.Bytes(part.Md5))));
+    }
+
+    /// <summary>The upload counts as abandoned by now, so this must precede the first sweep, ten minutes after the
+    /// start.</summary>
+    static async Task CompleteUploadAsync(ReleasedHome home, DevnetLayout layout)
+    {
+        var (upload, key) = (home.Expected["upload"]!, AccessKey.Read(layout.AccessKeyFile));
+        var (path, file) = ($"/{upload["Bucket"]}/{upload["Key"]}", home.PathOf("completed"));
+        var parts = $"<CompleteMultipartUpload><Part><PartNumber>{upload["PartNumber"]}</PartNumber>"
+            + $"<ETag>{upload["ETag"]}</ETag></Part></CompleteMultipartUpload>";
+        Assert.Contains("<CompleteMultipartUploadResult", await S3Curl.RunAsync([], key, "--retry", "5",
+            "-H", "Content-Type: application/xml", "--data-binary", parts,
+            $"{layout.Nodes[0].GatewayUrl}{path}?uploadId={upload["UploadId"]}"), StringComparison.Ordinal);
+        Assert.NotNull(await S3Curl.RunAsync([], key, "--retry", "5", "-o", file, layout.Nodes[^1].GatewayUrl + path));
+        Assert.Equal($"{upload["ETag"]}".Trim('"'), Convert.ToHexStringLower(MD5.HashData(File.ReadAllBytes(file))));
     }
 }

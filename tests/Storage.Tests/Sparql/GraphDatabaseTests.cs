@@ -54,7 +54,7 @@ public sealed class GraphDatabaseTests : IDisposable
         var update = new Update("INSERT DATA { <urn:a> <urn:p> 1 }", turn.Request());
         var refused = await Assert.ThrowsAsync<GraphException>(
             () => turn.ChangeAsync(update.Run, update.Reads, Atomicity.Required));
-        Assert.Contains("quil upgrade finish", refused.Hint, StringComparison.Ordinal);
+        Assert.Equal(GraphFault.Unavailable, refused.Fault);
         Assert.Equal(0, _shards.View.AtomCount);
     }
 

@@ -1,10 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -43,7 +41,6 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     readonly BlobAdmission _admission;
     readonly Queue<(ReadBlob Read, IActorRef Sender, TimeSpan Expires)> _reads = new();
     readonly BlobRepairs _repairs;
-    readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly IActorRef _region = Context.Parent;
     readonly IActorRef _self = Context.Self;
     IReadOnlyList<Bytes32> _members = [], _guests = [], _sources = [];
@@ -289,7 +286,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     }
 
     bool CanStage(StoreBlob message) => message is { MayStage: true, Data.Length: <= SmallBlob.BytesMax }
-        && _level.Level >= ChainLevel.Safety && _settings.Blobs.CanStage && _settings.Outbox.MaySendTo(_members);
+        && _settings.Blobs.CanStage && _settings.Outbox.MaySendTo(_members);
 
     async Task<IStoreReply> StageAsync(StoreBlob message)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
@@ -32,10 +31,6 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
     /// <summary>Ended transfers that are remembered; the oldest is forgotten.</summary>
     public const int EndedMax = 1024;
 
-    /// <summary>How long a replica of an earlier release gets requests without a chunk root.</summary>
-    public static readonly TimeSpan WithoutRootFor = TimeSpan.FromMinutes(10);
-
-    readonly ConcurrentDictionary<Bytes32, TimeSpan> _withoutRootUntil = [];
     readonly Dictionary<(Bytes32 Member, Bytes32 Hash), List<TaskCompletionSource<bool>>> _open = [];
     readonly HashSet<(Bytes32 Member, Bytes32 Hash)> _ended = [];
     readonly Queue<(Bytes32 Member, Bytes32 Hash)> _endedInOrder = new();
@@ -99,7 +94,7 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
     {
         for (var pause = Pauses.First; ; pause = Pauses.After(pause))
         {
-            switch (await SendAsync(member, blob, deadline, lent))
+            switch (await client.AskAsync(member, blob, deadline - system.Scheduler.MonotonicClock, lent))
             {
                 case BlobStored:
                     return true;
@@ -115,17 +110,5 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
             if (demand.IsMet)
                 return false;
         }
-    }
-
-    async Task<HgReply?> SendAsync(Bytes32 member, PutBlob blob, TimeSpan deadline, LentBytes? lent)
-    {
-        var now = system.Scheduler.MonotonicClock;
-        if (_withoutRootUntil.GetValueOrDefault(member) > now)
-            blob = blob with { ChunkRoot = null };
-        var reply = await client.AskAsync(member, blob, deadline - now, lent);
-        if (blob.ChunkRoot is null || reply is not HgRefused { Code: HgRefusal.Malformed })
-            return reply;
-        _withoutRootUntil[member] = now + WithoutRootFor;
-        return await SendAsync(member, blob with { ChunkRoot = null }, deadline, lent);
     }
 }

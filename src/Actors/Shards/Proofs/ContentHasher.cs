@@ -66,7 +66,7 @@ sealed class ContentHasher : ReceiveActor
             await store.KeepNoteAsync(PartOf(note, part), ReadOnlyMemory<byte>.Empty);
     }
 
-    // Each part is valid by itself, so parts of different ages may be mixed. Earlier releases read only the first.
+    // Each part is valid by itself, so parts of different ages may be mixed.
     static string PartOf(string note, int part) => part == 0 ? note : $"{note}-{part}";
 
     static string NoteOf(ShardSettings settings, uint shard) => $"{settings.App}-{shard}";

@@ -46,9 +46,8 @@ sealed class ReplicationClient(
     static readonly HgReply BlobsUnavailable = new HgRefused(HgRefusal.Unavailable, "blobs");
 
     /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
-    /// <param name="awaited">The first batch for which a write waits; null while replicas may not know the mark.
-    /// </param>
-    public void Append(SendAppend send, ulong view, ulong? awaited)
+    /// <param name="awaited">The first batch for which a write waits.</param>
+    public void Append(SendAppend send, ulong view, ulong awaited)
     {
         var page = replica.Batches(settings.Signer.PublicKey, send.From, PageBytesMax);
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
@@ -57,7 +56,7 @@ sealed class ReplicationClient(
         var request = new FencedAppend(view, append)
         {
             Blobs = settings.Outbox.Of(page.Take(append.Batches.Count)),
-            IsCatchUp = awaited is { } first ? FeedBacklog.IsCatchUp(send, sent, first) : null,
+            IsCatchUp = FeedBacklog.IsCatchUp(send, sent, awaited),
         };
         Background.Pipe(() => client.AskAsync(send.Peer, request), shard,
             success: reply => new AppendAnswered(send.Peer, reply, sent));

@@ -6,7 +6,6 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -112,8 +111,6 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     public void WriteState(IBufferWriter<byte> to) => ShardViews.WriteLogs(_replica, new CanonicalWriter(to));
 
     static Instant Now => Clock.Steady(Context.System);
-
-    static bool MarksCatchUps => LevelStatus.Of(Context.System).Level >= ChainLevel.Longevity;
 
     Bytes32 Own => _settings.Signer.PublicKey;
 
@@ -557,7 +554,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _links.OnDeadline(now);
         _plan.OnDeadline(now);
         while (_links.TryTakeSend(now, out var send))
-            _replication.Append(send, _view, MarksCatchUps ? _links.FirstAwaited(send) : null);
+            _replication.Append(send, _view, _links.FirstAwaited(send));
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
         if (!_backlog.IsBehind && _plan.TryTakePull(now, _replica.Versions, out var pull))
@@ -597,7 +594,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             _holds.OnHead(message.Frame);
             TellReleased();
-            _entries.OnHead(message.Frame, message.IsClosing, LevelStatus.Of(Context.System).Level);
+            _entries.OnHead(message.Frame, message.IsClosing, LevelStatus.Of(Context.System).Chain);
             _snapshotSender.OnFrame();
             _index.Rewatch();
             CompactLog(message.Frame);

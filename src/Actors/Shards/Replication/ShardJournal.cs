@@ -1,12 +1,10 @@
 using Akka.Actor;
 using Akka.Persistence;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
-using ChainLevel = QuilActors.Protocols.Consensus.ChainLevel;
 
 namespace QuilActors.Actors.Shards;
 
@@ -19,8 +17,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <summary>The minimum number of compacted ops that justifies a snapshot, however small.</summary>
     const int StaleMin = 128;
 
-    /// <summary>Below chain level 6 a snapshot is a single page, which must fit in memory.</summary>
-    const int SinglePageAtomsMax = 200_000;
+    /// <summary>A snapshot on request is a single page, which must fit in memory.</summary>
+    const int SinglePageAtomsMax = 800_000;
 
     /// <summary>The pause after a failed snapshot.</summary>
     const int RetryFrames = 60;
@@ -55,7 +53,6 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     SnapshotWriter? _writer;
     int _pausedFrames;
     bool _isLoading;
-    bool _hasReportedSize;
 
     protected ShardJournal(ShardReplica replica, ShardSettings settings)
     {
@@ -127,7 +124,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// <inheritdoc />
     public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_versionsAtInstall)
         ? throw new NotSupportedException("the shard cannot be compacted yet: a member may still need its events")
-        : Replica.PastAtoms > 4 * SinglePageAtomsMax
+        : Replica.PastAtoms > SinglePageAtomsMax
             ? throw new NotSupportedException("the shard is too large for a snapshot on request; it compacts by itself")
             : Replica.PastAt(Replica.Past);
 
@@ -275,16 +272,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
 
     void StartSnapshot()
     {
-        var mayPage = LevelStatus.Of(Context.System).Level >= ChainLevel.Resilience;
-        if (!mayPage && Replica.PastAtoms > SinglePageAtomsMax)
-        {
-            if (!_hasReportedSize)
-                ShardLog.NotCompacted(Context, Replica.Shard, "it is too large for 0.4.0; run `quil upgrade finish`");
-            _hasReportedSize = true;
-            return;
-        }
-        var pageBytes = mayPage ? _settings.PastEventBytes : int.MaxValue;
-        _writer = new SnapshotWriter(Replica.PagesAt(Replica.Past), pageBytes, _settings.Disk)
+        _writer = new SnapshotWriter(Replica.PagesAt(Replica.Past), _settings.PastEventBytes, _settings.Disk)
         {
             Covered = _covered,
             StaleOps = _stale,

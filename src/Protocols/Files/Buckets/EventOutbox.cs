@@ -37,8 +37,7 @@ sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
     public static bool IsOver(BucketEvent sent, Answer answer, Instant now) => answer.Code switch
     {
         Refusal.Unavailable or Refusal.Failed => false,
-        // A leader of an earlier release does not know the call that delivers events to apps.
-        Refusal.OverLimit or Refusal.NoAction => now.UnixMilliseconds - sent.CreatedMs > RoomWaitMax.TotalMilliseconds,
+        Refusal.OverLimit => now.UnixMilliseconds - sent.CreatedMs > RoomWaitMax.TotalMilliseconds,
         _ => true,
     };
 

@@ -20,7 +20,7 @@ sealed record RelaySettings(bool IsEnabled, bool IsOpen, long SpaceBytes, int Cr
     public static readonly IReadOnlyList<Bytes32> Excluded =
         [Vocabulary.Versioning, Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Encryption, Vocabulary.Events];
 
-    /// <summary>A text that this release cannot read still protects the bucket.</summary>
+    /// <summary>An unreadable text still protects the bucket.</summary>
     public static RelaySettings Parse(string text)
         => text.Split(' ') is ["1", var state, var access, var size, var rate]
             && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Files.Intents;
 /// bucket, which only a fenced write changes.</summary>
 static class WriteLease
 {
-    /// <summary>That of a bucket without the register, and the only one before level 6.</summary>
+    /// <summary>That of a bucket without the register.</summary>
     public static readonly TimeSpan Default = TimeSpan.FromMilliseconds(400);
 
     /// <summary>How long a raised lease stays at least, since lowering it pauses the bucket's writes.</summary>

@@ -37,7 +37,7 @@ sealed class QuotaLedger(IndexDatabase database)
 
     public long UsedBy(string subject) => Used(NumberOf(subject)).Value;
 
-    /// <summary>The Files and open uploads of a bucket. It omits those that an earlier release has indexed.</summary>
+    /// <summary>The Files and open uploads of a bucket. It omits those that were indexed without this count.</summary>
     public long FilesOf(string bucket) => Math.Max(0, Files(NumberOf(bucket)).Value);
 
     /// <inheritdoc cref="ObjectCatalog.IsResident"/>

@@ -12,15 +12,18 @@ static class UploadAtoms
     public const string UploadType = Vocabulary.OsxPrefix + "Upload", PartType = Vocabulary.OsxPrefix + "UploadPart",
         PlanType = Vocabulary.OsxPrefix + "UploadPlan";
 
+    /// <summary>Marks an upload that a node has copied from its journal. The body is the upload's id.</summary>
+    public const string ImportType = Vocabulary.OsxPrefix + "UploadImport";
+
     /// <summary>Enough for a File of 10,000 parts with all its metadata, and for a part of 5 GiB.</summary>
     public const int BodyBytesMax = 320 << 10;
 
-    /// <summary>"QAupload". The id of an upload in one node's journal is entirely random.</summary>
+    /// <summary>"QAupload". The id of an imported upload is entirely random.</summary>
     const ulong IdPrefix = 0x5141_7570_6C6F_6164;
 
     static readonly PrefixHash Addresses = new("QA/os/upload/v1");
 
-    public static bool IsShared(Bytes32 uploadId) => uploadId.Prefix == IdPrefix;
+    public static bool HasPrefix(Bytes32 uploadId) => uploadId.Prefix == IdPrefix;
 
     /// <summary>Ids ascend with time, because S3 lists the uploads of a key in that order.</summary>
     public static Bytes32 NewId(Instant now, Bytes32 random)
@@ -50,7 +53,8 @@ static class UploadAtoms
     public static AtomContent Plan(PlanBody body, Bytes32 upload, ShardPlacement placement)
         => Near(upload, PlanType, body.ToArray(), placement);
 
-    static AtomContent Near(Bytes32 neighbor, string type, byte[] body, ShardPlacement placement)
+    /// <summary>A vertex in the shard of an address, unless the placement has too many shards for that.</summary>
+    public static AtomContent Near(Bytes32 neighbor, string type, byte[] body, ShardPlacement placement)
     {
         var (address, shard) = (Addresses.Of(body), placement.ShardOf(neighbor));
         while (placement.ShardOf(address) != shard && placement.ShardBits <= NamePlanner.SameShardBitsMax)

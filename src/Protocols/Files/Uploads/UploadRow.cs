@@ -25,8 +25,8 @@ sealed record UploadRow(AtomKey Atom, UploadBody Body, AtomKey? Plan, bool IsEnd
                 ? plan.AsAtom() : null, atom.Get(EndProperty) is not null)
             : null;
 
-    public OpBody[] Choose(AtomContent plan)
-        => [new AddAtom(plan), new SetValue(Atom, 0, PlanProperty, Value.OfAtom(plan.Key))];
+    public static OpBody[] Choose(AtomKey upload, AtomContent plan)
+        => [new AddAtom(plan), new SetValue(upload, 0, PlanProperty, Value.OfAtom(plan.Key))];
 
     public OpBody End() => new SetValue(Atom, 0, EndProperty, Value.OfBool(true));
 

@@ -29,7 +29,7 @@ enum CopyState : byte
     /// <summary>The replica cannot tell now: its disk returned an error, or its shards are starting.</summary>
     Unknown = 3,
 
-    /// <summary>Holders keep it, so no replica needs a copy. Only from chain level 2 on.</summary>
+    /// <summary>Holders keep it, so no replica needs a copy.</summary>
     Striped = 4,
 }
 

@@ -130,8 +130,7 @@ sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgRequest
     const int HeadBytesMax = 1 + 2 * Bytes32.Length + sizeof(uint);
 
     /// <summary>The root of the blob's chunk tree, computed by its author. The receiver needs that tree for its storage
-    /// proofs, so comparing roots detects damage without a second pass for the hash. Earlier releases refuse such a
-    /// request as malformed.</summary>
+    /// proofs, so comparing roots detects damage without a second pass for the hash.</summary>
     internal Bytes32? ChunkRoot { get; init; }
 
     internal override bool MovesBlocks => true;

@@ -65,10 +65,10 @@ sealed record FencedAppend(ulong View, AppendBatches Append) : HgRequest
 {
     public const int BlobsMax = 1024, BlobBytesMax = 32 << 10;
 
-    /// <summary>Small blobs that the batches name, for the same commit. Only from chain level 5 on.</summary>
+    /// <summary>Small blobs that the batches name, for the same commit.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Blobs { get; init; } = [];
 
-    /// <summary>Whether it is part of a backlog for which no write waits. Null before chain level 7.</summary>
+    /// <summary>Whether it is part of a backlog for which no write waits. Null if the sender does not say.</summary>
     public bool? IsCatchUp { get; init; }
 
     private protected override int BytesEstimate
@@ -135,7 +135,7 @@ sealed record BlockBacklog(uint Blocks) : HgReply
     }
 }
 
-/// <summary>From a member that lags: a read of the object store, which that encodes. Only from chain level 6 on.
+/// <summary>From a member that lags: a read of the object store, which that encodes.
 /// Answer: <see cref="ReadAnswer"/>.</summary>
 sealed record ForwardRead(ReadOnlyMemory<byte> Read) : HgRequest
 {

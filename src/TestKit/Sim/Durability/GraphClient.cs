@@ -39,10 +39,8 @@ sealed class GraphClient(Cluster cluster, ShardPlacement placement)
         => await RunAsync(node, async session =>
         {
             Quad[]? written = null;
-            await session.Transactions.RunAsync(session.SyncedViewAsync, (view, canCommit) =>
+            await session.Transactions.RunAsync(session.SyncedViewAsync, view =>
             {
-                if (!canCommit)
-                    return Task.FromResult(WriteSet.Empty);
                 if (written is not null)
                     cluster.World.Hit(Retried);
                 var (deleted, inserted) = change(QuadsOf(view));

@@ -1,8 +1,4 @@
 using System.Globalization;
-using QuilActors.Actors.Admin;
-using QuilActors.Actors.Contracts;
-using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.TestKit.Sim.Scenarios;
 
@@ -33,10 +29,6 @@ sealed class GraphWorkloads
         (_cluster, _client) = (cluster, client);
         cluster.SetUp("accounts", node => client.LoadAsync(
             node, Accounts.Select(static account => new Quad(account, Balance, Term.Of(Opening)))));
-        cluster.SetUp("level", async node
-            => (node.IsUp && LevelStatus.Of(node.System!).Level >= ChainLevel.Transactions)
-            || await cluster.AskAsync(node, actors => actors.Upgrade, new FinishUpgrade([]))
-                is UpgradeView { Level: >= ChainLevel.Transactions });
         cluster.Audits.Add(async () => (await Task.WhenAll(cluster.Nodes.Select(ReadAsync)))
             .FirstOrDefault(read => !read.IsOk) is { } failed ? $"the graph is unreadable: {failed}" : null);
     }

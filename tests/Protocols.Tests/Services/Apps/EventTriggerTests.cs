@@ -1,9 +1,7 @@
 using System.Text;
-using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
-using QuilActors.Protocols.Wire;
 using static QuilActors.Protocols.Tests.Services.Apps.TriggerWorld;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -145,14 +143,6 @@ public sealed class EventTriggerTests
 
         Answer Clear()
             => (world.Sqs with { Service = "ipc" }).Ask("Publish", new { Topic = "t", Text = "", Retain = true });
-    }
-
-    [Fact]
-    public void A_bucket_event_is_kept_while_the_leader_does_not_know_its_service()
-    {
-        var sent = new BucketEvent("", "{}", 0);
-        var answer = _world.Ask(sent.ToCall() with { Service = "of-a-later-release" });
-        Assert.False(EventOutbox.IsOver(sent, answer, Instant.FromUnixMilliseconds(60_000)));
     }
 
     [Fact]

@@ -4,9 +4,9 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
-namespace QuilActors.Actors.Files;
+namespace QuilActors.Actors.Migrations;
 
-/// <summary>What the journal of multipart uploads holds.</summary>
+/// <summary>An event of the multipart uploads that <see cref="UploadMigration"/> reads.</summary>
 abstract record UploadEvent(Bytes32 UploadId)
 {
     public sealed record Opened(
@@ -24,7 +24,7 @@ abstract record UploadEvent(Bytes32 UploadId)
     /// <summary>A majority has the File and its hyperedges. If they are missing later, they were removed.</summary>
     public sealed record Staged(Bytes32 UploadId) : UploadEvent(UploadId);
 
-    /// <summary>Completed, with the body of the File; or aborted, with none.</summary>
+    /// <summary>Completed, with the body of the File; or aborted or copied to the shards, with none.</summary>
     public sealed record Ended(Bytes32 UploadId, ReadOnlyMemory<byte> File) : UploadEvent(UploadId);
 }
 
