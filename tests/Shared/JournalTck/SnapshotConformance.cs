@@ -90,6 +90,14 @@ public abstract class SnapshotConformance : IAsyncLifetime
         Assert.Equal(bytes, (await Snapshots.Load("large", SnapshotSelectionCriteria.Latest))!.Snapshot);
     }
 
+    /// <summary>The migration of uploads leaves such a snapshot.</summary>
+    [StoreFact]
+    public async Task An_empty_snapshot_comes_back()
+    {
+        await Snapshots.Save(new SnapshotRow("empty", 1, Noon, [], 1001, "M"));
+        Assert.Empty((await Snapshots.Load("empty", SnapshotSelectionCriteria.Latest))!.Snapshot);
+    }
+
     /// <summary>A fresh, empty store.</summary>
     private protected abstract ValueTask<ISnapshots> Open();
 
