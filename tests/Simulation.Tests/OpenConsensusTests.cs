@@ -6,7 +6,6 @@ using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Validating;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
@@ -195,9 +194,9 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         for (var i = 0; i < Validators; i++)
         {
             var holder = Market.StartSeller(Market.File, validates: true);
-            Await(() => Market.TransferAsync(holder.Identity.PublicKey, Market.Bond));
+            Await(() => Market.PayAsync(holder.Identity.PublicKey, Market.Bond));
         }
-        Await(() => Market.TransferAsync(new AccountKey(_sim.Network.ClusterKey.Span).PublicKey, 1_000_000));
+        Await(() => Market.PayAsync(new AccountKey(_sim.Network.ClusterKey.Span).PublicKey, 1_000_000));
         Until("all have registered", () => State.Registry.Count == Validators);
         Assert.All(_sim.Holders, holder => Assert.False(holder.Validator!.Node.IsUp));
         _sim.Storage<PurchaseView>(new JoinMarket(Market.File.ToJson(), 40 * SimMarket.RentPerMiB));
@@ -214,12 +213,10 @@ public sealed class OpenConsensusTests(ITestOutputHelper output) : IDisposable
         for (var isSent = false; !isSent; _sim.Run(40))
         {
             var coins = _sim.World.Await(() => client.CoinsAsync(payer.Identity.Address), Patience).Value!;
-            IRequestBody step = coins.Coins.FirstOrDefault(one => one.Amount == Market.Bond) is { } coin
-                ? new Transfer(coin.Id, newcomer.Identity.Address)
-                : new WithdrawEscrow(Market.Bond, coins.Escrow.Withdrawn);
+            var step = coins.ToFunds(client.Genesis.Profile, 0).Next(newcomer.Identity.Address, Market.Bond)!.Body;
             Assert.Null(_sim.World.Await(() => client.SubmitAsync(
                 step, coins.Head, payer.Identity.PublicKey, one => one.Signed(payer.Identity.Seed)), Patience));
-            isSent = step is Transfer;
+            isSent = step is Transfer or Pay;
         }
         Until("the newcomer has an offer", () => Market.State.OfferOf(newcomer.Identity.PublicKey) is not null);
         Until("the object is on the holders", () => Storage.UnstripedBytes == 0);

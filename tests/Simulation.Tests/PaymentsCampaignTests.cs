@@ -1,4 +1,5 @@
 using QuilActors.Actors.Market;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -16,17 +17,20 @@ public sealed class PaymentsCampaignTests
 
     Scenario Shipped => ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", "payments.conf"), _catalog);
 
-    [Fact]
-    public void Success_is_reported_exactly_for_the_payments_that_were_made()
+    [Theory]
+    [InlineData(ChainLevel.Highest)]
+    [InlineData(ChainLevel.Longevity)]
+    public void Success_is_reported_exactly_for_the_payments_that_were_made(int level)
     {
-        var scenario = Shipped with { UpgradeShare = 0 };
+        var scenario = Shipped with { Level = level, UpgradeShare = 0 };
 
         var result = new Campaign(scenario, _catalog) { Double = 0 }
             .Run(1, (ulong)Tier.Count(fast: 1, all: 2, soak: 50));
 
         Assert.All(result.Runs, run => Assert.True(run.Failure is null, run.Failure?.Report));
         // About one seed in three reverts no payment.
-        Assert.DoesNotContain(result.NeverHit, name => Tier.IsSoak || name != WalletPayments.Reverted);
+        Assert.DoesNotContain(result.NeverHit, name => (Tier.IsSoak || name != WalletPayments.Reverted)
+            && (level == ChainLevel.Highest || name != WalletPayments.Combined));
     }
 
     [Fact]

@@ -49,8 +49,7 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
         }
         var coins = (await AskAsync<CoinIndex>(new GetCoinIndex())).At(state.Coins).Of(owner);
         var final = Array.Find(nodes, node => node.Number == state.Final);
-        var funds = new Funds(owner, coins, profile.FeesAt(state))
-        { WhyNoPayments = CoinRules.WhyNoPaymentsAt(state.Level) };
+        var funds = new Funds(owner, coins, profile.FeesAt(state)) { CanPay = state.Level >= ChainLevel.Integrity };
         var news = history.NewAmong(coins.Where(coin => coin.OriginFrame <= (final?.State.ExecutedUpTo ?? 0)), steps);
         var origins = await OriginFinder.FindAsync(chain, OriginQuery.For(owner, key, news));
         return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, funds, outcomes)

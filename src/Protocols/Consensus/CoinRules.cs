@@ -63,11 +63,6 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
     public static bool IsEarly(Request request, int level)
         => request.Kind == (byte)RequestKind.Pay && level < ChainLevel.Integrity;
 
-    /// <summary>Null if a chain of this level takes a <see cref="Pay"/>.</summary>
-    public static string? WhyNoPaymentsAt(int level) => level >= ChainLevel.Integrity ? null
-        : $"a payment needs chain level {ChainLevel.Integrity}, and this chain is at level {level}; its members raise "
-            + "it with `quil upgrade finish`, or its validators with `quil market upgrade`";
-
     /// <param name="request">Its signature was checked.</param>
     /// <param name="hash">Its request hash, from which the ids of new coins are derived.</param>
     public RequestResult Execute(Request request, Bytes32 hash)

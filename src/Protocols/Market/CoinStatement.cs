@@ -36,7 +36,7 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
     public Funds ToFunds(ConsensusProfile profile, UInt128 keepUnits)
         => new(Escrow.Owner, Coins, profile.FeesAt(0, Level))
         {
-            WhyNoPayments = CoinRules.WhyNoPaymentsAt(Level),
+            CanPay = Level >= ChainLevel.Integrity,
             IsPartial = IsPartial,
             Escrow = Escrow,
             Claimable = UInt128.Min(Escrow.Available, Escrow.Balance - UInt128.Min(Escrow.Balance, keepUnits)),

@@ -101,7 +101,7 @@ public sealed class GoldenBinaryTests
         book.Bind(Hashes.Sha256([5]), owner);
         book.Add(OrderGoal.Pay(Hashes.Sha256([6]), 7), new(8)).SignBy = new(9);
         book.Add(OrderGoal.Submit(new(new Split(Hashes.Sha256([10]), [11, 12]))), new(13));
-        var funds = new Funds(owner, [Coin.Of(default, 14, 1_000_000, owner, 15)], new(160_000, 0));
+        var funds = new Funds(owner, [Coin.Of(default, 14, 1_000_000, owner, 15)], new(160_000, 0)) { CanPay = true };
         book.Advance(new(18, 17, 16, funds, new Dictionary<Bytes32, Outcome>()),
             static request => request.Signed(new byte[32]), new(8));
         return book;

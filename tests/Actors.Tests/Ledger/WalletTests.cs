@@ -50,7 +50,6 @@ public sealed class WalletTests
     public void One_earns_claims_and_pays_another_and_all_nodes_say_so_also_after_a_crash()
     {
         using var world = new ChainWorld(3);
-        world.Genesis = world.Genesis with { Level = ChainLevel.Integrity };
         world.Start();
         var (payer, payee) = (world.Nodes[0], world.Nodes[1].Identity.Address);
         var wallet = WalletOf(world, payer);
@@ -119,7 +118,6 @@ public sealed class WalletTests
     public void Orders_whose_frames_are_reverted_are_submitted_again_and_paid_once(int seconds)
     {
         using var world = new ChainWorld(7);
-        world.Genesis = world.Genesis with { Level = ChainLevel.Integrity };
         world.Start();
         var (payer, payee) = (world.Nodes[4], Bytes32.Zero);
         var wallet = WalletOf(world, payer);
@@ -135,5 +133,36 @@ public sealed class WalletTests
         Assert.All(orders, order => Assert.Equal(1, AwaitFinal(world, wallet, order.Id).Reverts));
         Assert.Equal([Quil, 2 * Quil], CoinsOf(world.Nodes[0], payee));
         Assert.True(payer.Ask<CoinList>(new GetCoins(payee)).IsKnown);
+    }
+
+    [Fact]
+    public void An_amount_is_paid_with_any_coins_in_few_steps()
+    {
+        var (me, you) = (Bytes32.Zero, new Bytes32([.. Enumerable.Repeat((byte)1, 32)]));
+        for (var seed = 0; seed < 100; seed++)
+        {
+            var random = new Random(seed);
+            var coins = Enumerable.Range(0, random.Next(1, 300)).Select(i => Coin.Of(
+                me, (uint)i, (UInt128)random.Next(1, 1_000), me, 0)).ToList();
+            var sum = coins.Aggregate(UInt128.Zero, static (all, coin) => all + coin.Amount);
+            var units = (UInt128)random.NextInt64(1, (long)sum + 1);
+            Assert.Null(Payment.Next(coins, sum + 1, you));
+            for (var steps = 0; ; steps++)
+            {
+                Assert.InRange(steps, 0, 6);
+                var step = Payment.Next(coins, units, you)?.Body;
+                if (step is Transfer transfer)
+                {
+                    Assert.Equal((units, you), (coins.Single(coin => coin.Id == transfer.Coin).Amount, transfer.To));
+                    break;
+                }
+                Bytes32[] taken = step is Split split ? [split.Coin] : [.. ((Merge)step!).Coins];
+                var parts = coins.Where(coin => taken.Contains(coin.Id)).ToList();
+                var whole = parts.Aggregate(UInt128.Zero, static (all, coin) => all + coin.Amount);
+                coins.RemoveAll(parts.Contains);
+                coins.AddRange((step is Split divided ? divided.Amounts : [whole]).Select(
+                    (amount, i) => Coin.Of(you, (uint)(1_000 * steps + i), amount, me, 0)));
+            }
+        }
     }
 }

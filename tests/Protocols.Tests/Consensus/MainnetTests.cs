@@ -34,6 +34,8 @@ public sealed class MainnetTests
         return (rules.Execute(request, request.RequestHash()), [.. rules.Coins]);
     }
 
+    static long Sum(IEnumerable<Coin> coins) => coins.Sum(static coin => (long)coin.Amount);
+
     [Fact]
     public void Its_constants_fit_each_other_and_its_genesis_reads_back()
     {
@@ -70,6 +72,25 @@ public sealed class MainnetTests
         Assert.Equal([1, 9_999 - (int)split.Fee],
             Execute(split, coins, Fees).Coins.Select(coin => (int)coin.Amount).Order());
     }
+
+    [Fact]
+    public void Any_coins_pay_the_exact_amount_and_lose_only_the_fees() => Assert.All(Enumerable.Range(0, 60), seed =>
+    {
+        var (random, payee) = (new Random(seed), TestChain.Fill(9));
+        Coin[] coins = [.. Enumerable.Range(0, random.Next(1, seed % 2 == 0 ? 4 : 250)).Select(
+            i => Coin.Of(default, (uint)i, (ulong)random.Next(20_000, 200_000), Payer, 0))];
+        var (left, units) = (Sum(coins), (ulong)random.NextInt64(1, Sum(coins) * 9 / 10));
+        Assert.Null(Payment.Next(coins, (ulong)left, payee, Fees));
+        Assert.Null(Payment.Next(coins, UInt128.MaxValue, payee, Fees));
+        for (var steps = 0; coins.All(coin => coin.Owner == Payer); steps++)
+        {
+            Assert.InRange(steps, 0, 5);
+            var step = Payment.Next(coins, units, payee, Fees)!;
+            (var result, coins) = Execute(step, coins, Fees);
+            Assert.Equal((RequestResult.Applied, left -= (long)step.Fee), (result, Sum(coins)));
+        }
+        Assert.Equal(units, coins.Single(coin => coin.Owner == payee).Amount);
+    });
 
     [Fact]
     public void What_cannot_pay_is_not_passed_on_and_has_no_effect_in_a_frame()

@@ -19,8 +19,10 @@ public sealed class OrderBookTests
 
     /// <summary>Any request that was ever signed may be included on any branch until it expires. Some restarts read an
     /// earlier copy of the book.</summary>
-    [Fact]
-    public void No_branch_pays_an_order_twice_and_ended_orders_are_reported_truly()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void No_branch_pays_an_order_twice_and_ended_orders_are_reported_truly(bool canPay)
     {
         var reverts = 0;
         for (var seed = 0; seed < 100; seed++)
@@ -46,7 +48,7 @@ public sealed class OrderBookTests
                 copies.Add(Canonical.ToArray(_book));
                 if (seed % 4 < 2 && step == amounts.Length + (seed / 2))
                     Restart(seed % 4 == 0 ? copies[random.Next(copies.Count)] : copies[^1]);
-                signed.AddRange(Advance(head.View(final)));
+                signed.AddRange(Advance(head.View(final, canPay)));
                 Assert.Distinct(head.CoinsOf(Payee).Select(coin => coin.Amount));
             }
             Assert.Empty(_book.Open);
@@ -100,26 +102,6 @@ public sealed class OrderBookTests
 
         Assert.Equal(["Final", status], _book.Orders.Select(order => $"{order.Status}"));
         Assert.Equal([1, 2], tip.CoinsOf(Payee).Select(coin => (int)coin.Amount).Order());
-    }
-
-    [Fact]
-    public void A_chain_without_payments_refuses_a_new_one_and_a_begun_one_waits_for_its_upgrade()
-    {
-        var tip = Tip.First(CoinsOf([.. Enumerable.Repeat(1, 150)]));
-        _book.Add(OrderGoal.Pay(Payee, 120), Now);
-        tip = tip.Next([Assert.Single(Advance(tip.View(tip)))]);
-        Restart(Canonical.ToArray(_book));
-        _book.Add(OrderGoal.Pay(Payee, 1), Now);
-
-        for (var i = 0; i < 8; i++, tip = tip.Next([]))
-            Assert.Empty(Advance(tip.View(tip, ChainLevel.Longevity)));
-
-        Assert.Equal([OrderStatus.Waiting, OrderStatus.Failed], _book.Orders.Select(order => order.Status));
-        Assert.All(_book.Orders, order => Assert.Contains("upgrade finish", order.Reason, StringComparison.Ordinal));
-        for (var i = 0; i < 4; i++)
-            tip = tip.Next(Advance(tip.View(tip)));
-        Assert.Equal(OrderStatus.Final, _book.Orders[0].Status);
-        Assert.Equal(120, (int)Assert.Single(tip.CoinsOf(Payee)).Amount);
     }
 
     [Fact]
@@ -334,9 +316,8 @@ public sealed class OrderBookTests
 
         public Coin[] CoinsOf(Bytes32 owner) => [.. Coins.Where(coin => coin.Owner == owner)];
 
-        public BranchView View(Tip final, int level = ChainLevel.Highest)
-            => new(Number, final.Number, final.Number,
-                new(Owner, CoinsOf(Owner)) { WhyNoPayments = CoinRules.WhyNoPaymentsAt(level) }, Outcomes);
+        public BranchView View(Tip final, bool canPay = true)
+            => new(Number, final.Number, final.Number, new(Owner, CoinsOf(Owner)) { CanPay = canPay }, Outcomes);
 
         public Tip Next(IEnumerable<Request> offered)
         {

@@ -79,12 +79,14 @@ public sealed class PayTests
         Assert.Matches("^[ -~]{0,150}upgrade[ -~]{0,50}$", rules.ExplainUnpaid(request, market.Head));
     }
 
-    [Fact]
-    public void A_payment_costs_what_was_quoted_and_one_of_everything_leaves_nothing()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_payment_costs_what_was_quoted_and_one_of_everything_leaves_nothing(bool canPay)
     {
         for (var seed = 0; seed < 24; seed++)
         {
-            var (random, fees) = (new Random(seed), New);
+            var (random, fees) = (new Random(seed), canPay ? New : Old);
             var coins = Enumerable.Range(0, seed % 3 == 0 ? 250 : random.Next(1, 5))
                 .Select(i => Coin.Of(default, (uint)i, (uint)random.Next(1_000_000, 9_000_000), Payer.Address, 0))
                 .Aggregate(CoinRules.None, (all, one) => all.With(one.Id, one));
@@ -105,7 +107,8 @@ public sealed class PayTests
             Assert.Equal(whole - quote.Units - quote.Fee, Own().CoinUnits);
             Assert.Null(Own().Quote(Payee.Address, UInt128.MaxValue));
 
-            Funds Own() => new(Payer.Address, [.. rules.Coins.Where(coin => coin.Owner == Payer.Address)], fees);
+            Funds Own() => new(Payer.Address, [.. rules.Coins.Where(coin => coin.Owner == Payer.Address)], fees)
+            { CanPay = canPay };
         }
     }
 }

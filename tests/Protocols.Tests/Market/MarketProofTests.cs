@@ -99,9 +99,9 @@ public sealed class MarketProofTests
     }
 
     [Theory]
-    [InlineData(30_000, 0, "Pay")]
-    [InlineData(500_000, 0, "WithdrawEscrow Pay")]
-    [InlineData(500_000, TestMarket.Wealth - 450_000, "WithdrawEscrow Pay")]
+    [InlineData(30_000, 0, "Split Transfer")]
+    [InlineData(500_000, 0, "WithdrawEscrow Transfer")]
+    [InlineData(500_000, TestMarket.Wealth - 450_000, "WithdrawEscrow Merge Split Transfer")]
     [InlineData(500_000, TestMarket.Wealth, "")]
     public void A_payment_takes_from_the_escrow_what_the_coins_lack(ulong units, ulong keep, string expected)
     {
@@ -109,7 +109,7 @@ public sealed class MarketProofTests
         var (profile, head) = (Genesis.Profile, new MarketHead(0, default, state.Market.Summary));
         var coins = new CoinRules(state, _market.Head.Number, profile.FeesAt(state));
         var rules = new MarketRules(state, _market.Head.Number, profile, coins);
-        while (!kinds.Contains(RequestKind.Pay) && Next() is { } step)
+        while (!kinds.Contains(RequestKind.Transfer) && Next() is { } step)
         {
             var request = step.ToRequest(Genesis.Filter, 0, 0, _account.Key);
             Assert.Equal(RequestResult.Applied, Execute(request));

@@ -9,11 +9,11 @@ sealed record PaymentQuote(UInt128 Units, UInt128 Fee);
 /// <summary>The money of one owner, and the requests that pay from it.</summary>
 sealed record Funds(Bytes32 Owner, IReadOnlyList<Coin> Coins, Fees Fees = default)
 {
-    /// <summary>The most rounds of withdrawals and merges that precede a payment.</summary>
+    /// <summary>The most rounds of withdrawals, merges and splits that precede a payment.</summary>
     public const int RoundsMax = 16;
 
-    /// <summary>Null if the chain takes a <see cref="Pay"/>.</summary>
-    public string? WhyNoPayments { get; init; }
+    /// <summary>The chain's level has <see cref="Pay"/>.</summary>
+    public bool CanPay { get; init; }
 
     /// <summary>The owner may have further, smaller coins.</summary>
     public bool IsPartial { get; init; }
@@ -32,7 +32,7 @@ sealed record Funds(Bytes32 Owner, IReadOnlyList<Coin> Coins, Fees Fees = defaul
         => coins.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount));
 
     /// <summary>Whether a request of a payment pays the payee, rather than preparing a coin.</summary>
-    public static bool Pays(PricedRequest step) => step.Body is Pay;
+    public static bool Pays(PricedRequest step) => step.Body is Pay or Transfer;
 
     /// <summary>Null if there is nothing to claim.</summary>
     public PricedRequest? Claim() => Withdraw(Claimable);
@@ -59,10 +59,11 @@ sealed record Funds(Bytes32 Owner, IReadOnlyList<Coin> Coins, Fees Fees = defaul
     {
         if (units > CoinUnits + Claimable)
             return null;
-        var step = Paying([new(to, units)]);
+        var step = CanPay ? Paying([new(to, units)]) : Payment.Next(Coins, units, to, Fees);
         if (step is null && units <= CoinUnits && Coins.Count > Coin.AtOnceMax)
             step = Merges().FirstOrDefault();
-        return step ?? Withdraw(UInt128.Min(Claimable, units + others + FeeOf(1, 1) + WithdrawalFee));
+        var fee = CanPay ? FeeOf(1, 1) : Fees.Of(new Transfer(default, to));
+        return step ?? Withdraw(UInt128.Min(Claimable, units + others + fee + WithdrawalFee));
     }
 
     /// <summary>The next requests of a payment of everything, which can be sent together; empty if nothing would be
@@ -71,24 +72,26 @@ sealed record Funds(Bytes32 Owner, IReadOnlyList<Coin> Coins, Fees Fees = defaul
     {
         if (Claim() is { } withdrawal)
             return [withdrawal];
-        if ((IsPartial || Coins.Count > Coin.AtOnceMax) && Merges().ToList() is [_, ..] merges)
+        if ((IsPartial || Coins.Count > (CanPay ? Coin.AtOnceMax : 1)) && Merges().ToList() is [_, ..] merges)
             return merges;
-        var largest = Largest().Take(Coin.AtOnceMax).ToArray();
+        var largest = Largest().Take(CanPay ? Coin.AtOnceMax : 1).ToArray();
         for (var count = largest.Length; count > 0; count--)
         {
-            var (inputs, fee) = (largest[..count], FeeOf(count, 1));
-            if (inputs[0].Amount > fee)
-                return [new(new Pay(IdsOf(inputs), [new(to, Sum(inputs) - fee)]), inputs[0].Id, fee)];
+            var fee = CanPay ? FeeOf(count, 1) : Fees.Of(new Transfer(default, to));
+            if (largest[0].Amount <= fee)
+                continue;
+            ICoinRequest body = CanPay
+                ? new Pay(IdsOf(largest[..count]), [new(to, Sum(largest[..count]) - fee)])
+                : new Transfer(largest[0].Id, to);
+            return [new(body, largest[0].Id, fee)];
         }
         return [];
     }
 
-    /// <summary>Plays a payment through; null if the money is not enough, or the chain takes none.</summary>
+    /// <summary>Plays a payment through; null if the money is not enough.</summary>
     /// <param name="units">Null for everything.</param>
     public PaymentQuote? Quote(Bytes32 to, UInt128? units)
     {
-        if (WhyNoPayments is not null)
-            return null;
         var (funds, burned) = (this, UInt128.Zero);
         for (var round = 0; round < RoundsMax; round++)
         {
@@ -123,8 +126,8 @@ sealed record Funds(Bytes32 Owner, IReadOnlyList<Coin> Coins, Fees Fees = defaul
     }
 
     /// <summary>Why a payment is not possible, and what can be done.</summary>
-    public string Shortage(OrderGoal goal) => goal.IsPayment && WhyNoPayments is { } why ? why
-        : goal.Kind == GoalKind.PayAll ? $"there is nothing to send{(Fees.AreAsked ? " after the fee" : "")}"
+    public string Shortage(OrderGoal goal) => goal.Kind == GoalKind.PayAll
+        ? $"there is nothing to send{(Fees.AreAsked ? " after the fee" : "")}"
         : (Escrow is null ? "this node's coins" : Escrow.Balance == 0 ? "the coins"
             : "the coins and the claimable part of the escrow")
             + $" do not cover the amount{(Fees.AreAsked ? " and the fee" : "")}"

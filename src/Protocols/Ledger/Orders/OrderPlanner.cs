@@ -22,16 +22,7 @@ sealed class OrderPlanner(BranchView view, IReadOnlyList<OrderStep> steps)
     public (IReadOnlyList<TrackedOrder> Orders, IReadOnlyList<PricedRequest> Requests) Plan(List<TrackedOrder> due)
     {
         var (order, free) = (due[0], Free);
-        if (order.Goal!.IsPayment && free.WhyNoPayments is { } why)
-        {
-            // A stored payment that has begun is kept until the level has risen.
-            if (order.Steps.Count > 0 || view.IsBehind)
-                order.Await($"waiting for an upgrade: {why}");
-            else
-                order.Fail(why);
-            return ([order], []);
-        }
-        if (order.Goal.Kind == GoalKind.Pay && Combine(due, free) is ({ } orders, { } pay))
+        if (order.Goal!.Kind == GoalKind.Pay && free.CanPay && Combine(due, free) is ({ } orders, { } pay))
             return (orders, [pay]);
         if (order.Goal.Kind == GoalKind.PayAll)
             return ([order], Everything(order, free));

@@ -7,7 +7,6 @@ using QuilActors.Actors.Market;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
@@ -113,18 +112,6 @@ sealed class SimMarket
 
     public Task PayAsync(Bytes32 key, UInt128 units)
         => RepeatAsync(() => TryOrderAsync(new PayOrder(ChainHashes.AddressOf(key), units)));
-
-    /// <summary>Pays by a split and a transfer, which a chain of any level takes.</summary>
-    public Task TransferAsync(Bytes32 key, UInt128 units) => RepeatAsync(async () =>
-    {
-        var own = new GetCoins(_network.IdentityOf(Node).Address);
-        var coins = (await Actors.Consensus.Ask<CoinList>(own, Patience)).Items;
-        if (coins.FirstOrDefault(coin => coin.Amount == units) is { } exact)
-            return await TryOrderAsync(new CoinOrder(new Transfer(exact.Id, ChainHashes.AddressOf(key))));
-        if (coins.FirstOrDefault(coin => coin.Amount > units) is { } larger)
-            await TryOrderAsync(new CoinOrder(new Split(larger.Id, [units, larger.Amount - units])));
-        return false;
-    });
 
     /// <summary>Withdraws all that an account's deals do not reserve, and gives it to the market's member.</summary>
     public Task SpendAsync(AccountKey account)
