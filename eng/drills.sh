@@ -13,9 +13,9 @@ cd "$(dirname "$0")/.."
 
 last_release=fedc4802
 old_checkout=$PWD/artifacts/release-$last_release
-# 0.6.0 can log a write into a damaged block with a wrong checksum, which the rescue needs.
-faulty_release=5682cf52
-faulty=$PWD/artifacts/release-$faulty_release/quil
+# 0.6.0 is below the floor. It can also log a write into a damaged block with a wrong checksum, which the rescue needs.
+older_release=5682cf52
+older=$PWD/artifacts/release-$older_release/quil
 precompiled=$PWD/artifacts/drills-build
 export QUIL=${QUIL:-$precompiled/quil}
 old=${OLD:-$old_checkout/quil} logs=${LOGS:-artifacts/drills}
@@ -30,6 +30,7 @@ each_drill() { # a function that takes a name, its subjects and a command
     eng/recovery-drill.sh "$(size docs/guides "")"
   "$1" backups backup env MEBIBYTES="$(size 20 400)" eng/backups.py
   "$1" rolling-upgrade upgrades,consensus,s3 eng/rolling-upgrade.sh "$old" "$QUIL"
+  "$1" floor-upgrade upgrades,consensus,s3 env APART=1 eng/rolling-upgrade.sh "$older" "$QUIL"
   "$1" private-chat spaces,backup eng/private-chat.py
   "$1" theft keys eng/theft-drill.sh
   "$1" node-keys keys,consensus eng/node-keys-drill.sh
@@ -70,7 +71,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" volume-weeks volumes,backup eng/databases/volume_weeks.py --size "$(size 128 4096)" --files "$(size 4000 100000)"
   "$1" volume-upgrade volumes,upgrades unshare --mount eng/databases/volume_upgrade.py "$old"
   "$1" volume-integrity volumes unshare --mount eng/databases/integrity.py --size "$(size 96 512)"
-  "$1" volume-rescue volumes,upgrades,backup eng/databases/rescue.py "$faulty"
+  "$1" volume-rescue volumes,upgrades,backup eng/databases/rescue.py "$older"
   "$1" volume-guards volumes eng/databases/guards.py
   "$1" host-guards hosts eng/hosts/rights.py
   "$1" scale s3 eng/scale/drill.py --objects "$(size 20000 1000000)"
@@ -114,8 +115,8 @@ build_new() { # The copy is kept until the build changes, and a build during the
 }
 
 build_old() { # the words of a command
-  if is_among "$faulty" "$@"; then
-    eng/earlier-release.sh $faulty_release "${faulty%/quil}"
+  if is_among "$older" "$@"; then
+    eng/earlier-release.sh $older_release "${older%/quil}"
   elif is_among "$old" "$@" && [ -z "${OLD:-}" ]; then
     eng/earlier-release.sh $last_release "$old_checkout"
   fi

@@ -4,10 +4,12 @@
 #   eng/rolling-upgrade.sh OLD NEW    each a checkout, a folder of eng/earlier-release.sh, or a quil executable
 #   BASE_PORT=18600  PAUSE=1 (seconds between writes)  PATIENCE=600 (seconds per step)  KEEP=
 #   WITHOUT=1    finish while n4 still runs the old program, and upgrade it afterwards
+#   APART=1      OLD is too old to run beside NEW: three nodes are replaced, and requests may fail meanwhile
 set -euo pipefail
 [ $# = 2 ] || { echo "usage: $0 OLD NEW" >&2; exit 2; }
 source "$(dirname "$0")/drill.sh"
-old=$1 new=$2 pids=()
+old=$1 new=$2 pids=() nodes=(1 2 3 4)
+[ -z "${APART:-}" ] || nodes=(1 2 3)
 
 become() { # program, arguments...
   if [ -d "$1" ]; then exec "$1/quil" "${@:2}"; else exec "$@"; fi
@@ -47,7 +49,7 @@ replace() { # node, program
 write() {
   local count=0 node size
   until [ -e "$work/enough" ]; do
-    count=$((count + 1)) node=$((count % 4 + 1)) size=$((count % 15 ? (count % 3 ? 700 : 70000) : 1200000))
+    count=$((count + 1)) node=$((count % ${#nodes[@]} + 1)) size=$((count % 15 ? (count % 3 ? 700 : 70000) : 1200000))
     head -c $size /dev/urandom >"$work/objects/$node-$count"
     if s3 $node "/$node-$count" -T "$work/objects/$node-$count" >>"$work/write-errors" 2>&1; then echo "$node-$count"; fi
     sleep "${PAUSE:-1}"
@@ -85,10 +87,48 @@ old_program_refuses() {
   start "$1" "$new"
 }
 
-say "starting four nodes with $old"
-(become "$old" init --nodes 4 --base-port "$port" --home "$home") >/dev/null
-for node in 1 2 3 4; do start $node "$old"; done
-for node in 1 2 3 4; do wait_for "n$node to be ready" is_ready $node; done
+names_older() { { q status || true; } 2>&1 | grep "an older release runs on $1"; }
+
+replace_beside() {
+  old_highest=$(level_of 1 highest)
+  replace 1 "$new"
+  [ "$(level_of 1 highest)" != "$old_highest" ] || level_rises=''
+  replace 2 "$new"
+  is_refused_for n3
+  replace 3 "$new"
+  replace 2 "$old"
+  compare 2
+  replace 2 "$new"
+  is_refused_for n4
+  if [ -n "${WITHOUT:-}" ]; then
+    q upgrade finish --without n4
+    serves 1
+    replace 4 "$new"
+  else
+    replace 4 "$new"
+    q upgrade finish
+  fi
+}
+
+replace_apart() { # Only the side with two nodes can take writes.
+  stop 1
+  start 1 "$new"
+  wait_for "n1 to name the older members" names_older 'n[23], n[23]'
+  wait_for "writes through n3" has_more_than 3 $(($(writes_through 3) + 1))
+  stop 2
+  start 2 "$new"
+  wait_for "writes through n1" has_more_than 1 $(($(writes_through 1) + 1))
+  replace 3 "$new"
+  compare 3
+  old_program_refuses 2
+  serves 2
+  q upgrade finish
+}
+
+say "starting ${#nodes[@]} nodes with $old"
+(become "$old" init --nodes ${#nodes[@]} --base-port "$port" --home "$home") >/dev/null
+for node in "${nodes[@]}"; do start "$node" "$old"; done
+for node in "${nodes[@]}"; do wait_for "n$node to be ready" is_ready "$node"; done
 keys=$(q env | grep AWS_)
 eval "$keys"
 echo "user = \"$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY\"" >"$work/credentials"
@@ -99,32 +139,15 @@ write >>"$work/acknowledged" &
 writer=$!
 serves 1
 
-old_highest=$(level_of 1 highest)
-replace 1 "$new"
 level_rises=yes
-[ "$(level_of 1 highest)" != "$old_highest" ] || level_rises=''
-replace 2 "$new"
-is_refused_for n3
-replace 3 "$new"
-replace 2 "$old"
-compare 2
-replace 2 "$new"
-is_refused_for n4
-if [ -n "${WITHOUT:-}" ]; then
-  q upgrade finish --without n4
-  serves 1
-  replace 4 "$new"
-else
-  replace 4 "$new"
-  q upgrade finish
-fi
+if [ -n "${APART:-}" ]; then replace_apart; else replace_beside; fi
 level=$(level_of 1)
-for node in 2 3 4; do wait_for "n$node to reach $level" has_level $node "$level"; done
+for node in "${nodes[@]}"; do wait_for "n$node to reach $level" has_level "$node" "$level"; done
 [ -z "$level_rises" ] || old_program_refuses 3
 serves 3
 
 touch "$work/enough"
 wait $writer
-for node in 1 2 3 4; do compare $node; done
-[ "$(q shard members | grep -cw Active)" = 4 ] || fail "not four active members: $(q shard members)"
+for node in "${nodes[@]}"; do compare "$node"; done
+[ "$(q shard members | grep -cw Active)" = ${#nodes[@]} ] || fail "not all members are active: $(q shard members)"
 say "passed"

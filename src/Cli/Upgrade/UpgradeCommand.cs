@@ -41,16 +41,15 @@ static class UpgradeCommand
         }
         catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
         {
-            throw new CliException(ExitCode.Conflict, "NoLevels", "this node runs an older version, or is a holder",
-                "restart it with this version, or choose an upgraded member with --node; "
-                    + "a validator votes with `quil market upgrade`");
+            throw new CliException(ExitCode.Conflict, "NoLevels", "this node is not a member, and has no level",
+                "choose a member with --node; a validator votes with `quil market upgrade`");
         }
     }
 
     static async Task<UpgradeView> RaiseAsync(
         AdminClient admin, FinishUpgradeRequest request, Action<string> say, CancellationToken cancel)
     {
-        // Reports an older node, which has neither route.
+        // Reports a holder, which has neither route.
         await ReadAsync(admin, cancel);
         var (started, told) = (Stopwatch.GetTimestamp(), "");
         while (true)

@@ -6,7 +6,7 @@ sealed record ShippedFile(string Hash, int Mode)
 {
     public const string None = "";
 
-    /// <summary>The bind that first shipped it; null if only 0.5.0 has.</summary>
+    /// <summary>The bind that first shipped it; null if that is unknown.</summary>
     public string? Source { get; init; }
 
     /// <summary>When the version was deployed that first shipped it; 0 if that is unknown.</summary>
