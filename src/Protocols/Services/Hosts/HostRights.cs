@@ -37,13 +37,16 @@ static class HostRights
     }
 
     /// <summary>Runs a call that was rebuilt from rows. Only these three services ever get one.</summary>
-    public static Answer RunRebuilt(TableTransaction tx, Call call) => call.Service switch
+    public static Answer RunRebuilt(TableTransaction tx, HostRow host, Call call)
     {
-        DatabaseCalls.Service => DatabaseLog.Run(tx, call),
-        ProcessCalls.Service => Answer.Of(new ProcessService(tx, Input.Parse(call.Input)).Run(call.Action)),
-        DatabaseToolCalls.Service => Answer.Of(new DatabaseToolService(tx, Input.Parse(call.Input)).Run(call.Action)),
-        _ => throw Refusal.UnknownAction(call.Action),
-    };
+        RequireOwn(tx, host, AppOf(tx, host, call));
+        return call.Service switch
+        {
+            DatabaseCalls.Service => DatabaseLog.Run(tx, call),
+            ProcessCalls.Service => Answer.Of(new ProcessService(tx, Input.Parse(call.Input)).Run(call.Action)),
+            _ => Answer.Of(new DatabaseToolService(tx, Input.Parse(call.Input)).Run(call.Action)),
+        };
+    }
 
     /// <summary>Any property of the result may be null, whatever its type says.</summary>
     public static T Parse<T>(JsonSerializerContext json, byte[] input)
@@ -93,8 +96,7 @@ static class HostRights
             (ProcessCalls.Service, nameof(ProcessCalls.Switch)) => Respond(instances.Switch(Process())),
             (ProcessCalls.Service, nameof(ProcessCalls.ReportStandby)) => Respond(instances.ReportStandby(Process())),
 
-            (DatabaseCalls.Service, nameof(DatabaseCalls.Append))
-                => Respond(DatabaseCalls.Append(log.Admit(ParseRound(input)))),
+            (DatabaseCalls.Service, nameof(DatabaseCalls.Append)) => Append(log.Admit(ParseRound(input))),
             (DatabaseCalls.Service, nameof(DatabaseCalls.Open)) => Respond(log.Open(Log<DatabaseLease>())),
             (DatabaseCalls.Service, nameof(DatabaseCalls.Locate)) => Respond(log.Locate(Log<LocateRequest>())),
             (DatabaseCalls.Service, nameof(DatabaseCalls.Read)) => Respond(log.Read(Log<LogRequest>())),
@@ -115,7 +117,14 @@ static class HostRights
             _ => throw new Refusal(Refusal.Denied, "a host may not make this call"),
         };
 
-        Answer Respond(Call rebuilt) => RunRebuilt(tx, rebuilt);
+        Answer Respond(Call rebuilt) => RunRebuilt(tx, host, rebuilt);
+
+        // A batch is not decoded again for its app's name.
+        Answer Append(DatabaseRound round)
+        {
+            RequireOwn(tx, host, round.Lease.App);
+            return DatabaseLog.Run(tx, DatabaseCalls.Append(round));
+        }
 
         ProcessRequest Process() => Parse<ProcessRequest>(ProcessJson.Default, input);
 
@@ -125,6 +134,38 @@ static class HostRights
 
         string? Name() => Input.Parse(input).Text(nameof(Name));
     }
+
+    /// <summary>Reads the call as its service will, and so does not depend on the code that has rebuilt it.</summary>
+    static string? AppOf(TableTransaction tx, HostRow host, Call call)
+    {
+        var (input, log, tool) = (Input.Parse(call.Input), DatabaseJson.Default, DatabaseToolJson.Default);
+        return (call.Service, call.Action) switch
+        {
+            (ProcessCalls.Service, _) => ProcessJson.Default.Decode<ProcessRequest>(input).App,
+            (DatabaseCalls.Service, nameof(DatabaseCalls.Open)) => log.Decode<DatabaseLease>(input).App,
+            (DatabaseCalls.Service, nameof(DatabaseCalls.Locate)) => log.Decode<LocateRequest>(input).App,
+            (DatabaseCalls.Service, nameof(DatabaseCalls.Read)) => OwnerOf(log.Decode<LogRequest>(input).Id),
+            (DatabaseCalls.Service, nameof(DatabaseCalls.ReportDamage)) => log.Decode<RestorePlan>(input).Database.App,
+            (DatabaseToolCalls.Service, nameof(DatabaseToolCalls.Describe)) => input.Text("Name"),
+            (DatabaseToolCalls.Service, nameof(DatabaseToolCalls.SetRead)) => tool.Decode<HistoryRead>(input).App,
+            (DatabaseToolCalls.Service, nameof(DatabaseToolCalls.BeginSnapshot))
+                => tool.Decode<BeginSnapshotRequest>(input).Lease.App,
+            (DatabaseToolCalls.Service, nameof(DatabaseToolCalls.CommitSnapshot))
+                => tool.Decode<CommitSnapshotRequest>(input).Lease.App,
+            (DatabaseToolCalls.Service, nameof(DatabaseToolCalls.Compact)) => tool.Decode<CompactRequest>(input).App,
+            _ => null,
+        };
+
+        string? OwnerOf(long id)
+            => HostRoles.WithData(tx, host, one => one.Id == id).Select(one => one.Database.App).FirstOrDefault();
+    }
+
+    /// <summary>A host's own request never fails here, since one without a role is refused before it is rebuilt.
+    /// </summary>
+    static void RequireOwn(TableTransaction tx, HostRow host, string? name) => Invariant.Require(
+        name is not null && AppRows.Find(tx, name) is { } app && ProcessRows.Plan(tx, app.Serial) is { } plan
+            && (HostRoles.IsInPool(app, plan, host) || plan.Members().Contains(host.Key)),
+        "a rebuilt call concerns an app of the host's pool, or one that still has an instance there");
 
     static T Split<T>(byte[] input, CanonicalRead<T> read)
     {

@@ -92,7 +92,7 @@ sealed class HostedSnapshots(TableTransaction tx, HostRow host)
 
     static Answer Reply<T>(T value) => new(DatabaseToolJson.Default.Encode(value));
 
-    Answer Respond(Call rebuilt) => HostRights.RunRebuilt(tx, rebuilt);
+    Answer Respond(Call rebuilt) => HostRights.RunRebuilt(tx, host, rebuilt);
 
     HostRole RequireStandby(string? app)
         => _log.RequireReader(app) is { IsStandby: true } role ? role : throw HostedLog.Fenced();

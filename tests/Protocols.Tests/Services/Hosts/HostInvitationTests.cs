@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
@@ -23,6 +24,23 @@ public sealed class HostInvitationTests
         Assert.Equal(("h2", "web"), Claim(hash, second));
         var listed = Assert.Single(Ask(PoolCalls.ListInvitations()).Invitations);
         Assert.Equal("used h1 h2", $"{listed.State} {string.Join(' ', listed.Row.Hosts)}");
+    }
+
+    [Fact]
+    public void Joining_and_removal_are_each_listed_once_as_a_silent_event()
+    {
+        var (hash, key, events) = (Invite(), NewKey(), new List<NetworkEvent>());
+        Ask(PoolCalls.Check(new(hash, key)));
+        Claim(hash, key);
+        Claim(hash, key, member: 1);
+        Ask(PoolCalls.Remove(key));
+        Ask(PoolCalls.Remove(key));
+
+        _world.Store(tx => events = [.. NetworkEvents.NewestFirst(tx).Reverse()]);
+
+        Assert.Equal(["host-joined/h1: h1 has joined the pool web", "host-removed/h1: h1 was removed"],
+            events.Select(one => $"{one.Key}: {one.Message}"));
+        Assert.All(events, one => Assert.True(one.IsSilent));
     }
 
     [Fact]
