@@ -16,14 +16,15 @@ sealed class AwsQuota(ActorSystem system, SlotGate shared, string pool, Action o
     readonly SlotGate _own = new(system, HostLimits.AwsOfHost);
     readonly SharedBucket _bytes = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
 
-    public ValueTask PaceAsync(long bytes) => HostQuota.PauseAsync(system, _bytes, bytes);
+    public ValueTask PaceAsync(long bytes)
+        => HostSlots.PauseAsync(system, _bytes.Take(bytes, system.Scheduler.MonotonicClock));
 
     public async ValueTask<IDisposable?> EnterAsync()
     {
         await PaceAsync(RequestCost);
         var first = await _own.EnterAsync(pool, 0);
         if (first is not null && await shared.EnterAsync(pool, 0) is { } second)
-            return new Slot(system, new HostQuota.Both(first, second));
+            return new Slot(system, new HostSlots.Both(first, second));
         first?.Dispose();
         onThrottled();
         return null;

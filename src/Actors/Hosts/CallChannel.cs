@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Hosts;
 
@@ -6,6 +7,7 @@ namespace QuilActors.Actors.Hosts;
 
 /// <summary>Either end of a <see cref="HostStream.Calls"/> stream, on which both ends multiplex their requests and
 /// notices. Thread-safe.</summary>
+[Secret]
 sealed class CallChannel
 {
     readonly ActorSystem _system;

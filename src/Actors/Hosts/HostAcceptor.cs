@@ -1,8 +1,7 @@
-using System.Collections.Concurrent;
+using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Wire;
 
@@ -13,80 +12,69 @@ namespace QuilActors.Actors.Hosts;
 [Secret]
 sealed class HostAcceptor(HostServices services) : IHostAcceptor
 {
+    const string Busy = "the member is starting or busy", Stopping = "the member is stopping";
+
     static readonly TimeSpan SurveyMax = TimeSpan.FromSeconds(2);
 
-    readonly Lock _lock = new();
-    readonly List<Stranger> _strangers = [];
+    public bool IsHost(Bytes32 key) => services.Roster.Snapshot.Current.ContainsKey(key);
 
-    /// <summary>The keys whose removal a majority has confirmed.</summary>
-    readonly ConcurrentDictionary<Bytes32, bool> _removed = [];
-
-    readonly JoinRates _joins = new();
-
-    /// <summary>Bounds how often removed hosts make the member ask the table.</summary>
-    readonly SharedBucket _calls = new(HostLimits.ReportsPerSecond, 2 * HostRows.HostsMax);
-
-    public bool IsHost(Bytes32 key) => services.Roster.Current.ContainsKey(key);
-
-    public async Task ServeAsync(IHostConnection connection)
+    public Task ServeAsync(IHostConnection connection) => Background.OfNode(services.System).RunAsync(async () =>
     {
-        var session = services.Roster.Find(connection.Remote)
-            ?? await Background.OfNode(services.System).RunAsync(() => ServeStrangerAsync(connection));
+        var session = services.Roster.Find(connection.Remote)?.Session ?? await ServeStrangerAsync(connection);
         if (session is not null)
-            await session.ServeAsync(connection);
-    }
+            await ServeHostAsync(connection, session);
+        return true;
+    });
 
     public Task<Stream> OpenAsync(Bytes32 host, CancellationToken cancel)
         => services.Roster.Find(host)?.OpenAsync(cancel)
             ?? Task.FromException<Stream>(new IOException($"{host.ToShortString()} is not a host"));
 
-    public async Task<IReadOnlyList<ConnectedHost>> SurveyAsync() => await Task.WhenAll(
-        services.Roster.Sessions.Where(static one => one.IsResponsive).Select(one => one.SurveyAsync(SurveyMax)));
+    public async Task<IReadOnlyList<ConnectedHost>> SurveyAsync() => await Task.WhenAll(services.Roster.Snapshot
+        .Sessions.Where(static one => one.IsResponsive).Select(one => one.SurveyAsync(SurveyMax)));
 
-    /// <returns>The session of a host that this member has only now learned of; otherwise null.</returns>
-    async Task<HostSession?> ServeStrangerAsync(IHostConnection connection)
+    static async Task ServeHostAsync(IHostConnection connection, IActorRef session)
     {
-        var stranger = new Stranger(connection);
-        var (session, why) = ((HostSession?)null, "the key is not that of a host");
+        var why = Busy;
         try
         {
-            if (!TryAdmit(stranger))
-                why = "too many machines are joining; try again";
-            else if (await services.Os.TryAsk(new FindHostSession(connection.Remote), Deadlines.Replica)
-                is not HostSessionFound found)
-                why = "the member is starting or busy";
-            else if ((session = found.Session) is null)
-                await ListenAsync(stranger);
+            if (await session.TryAsk(new SessionMessages.Attach(connection), Deadlines.Replica) is HostLink link)
+                why = await link.RunAsync();
         }
         catch (OperationCanceledException)
         {
-            why = "the member is stopping";
+            why = Stopping;
         }
         finally
         {
-            lock (_lock)
-                _strangers.Remove(stranger);
+            connection.Close(why);
+            session.Tell(new SessionMessages.Detach(connection, why), ActorRefs.NoSender);
+        }
+    }
+
+    /// <returns>The session of a host that this member has only now learned of; otherwise null.</returns>
+    async Task<IActorRef?> ServeStrangerAsync(IHostConnection connection)
+    {
+        var (session, why) = ((IActorRef?)null, "the key is not that of a host");
+        try
+        {
+            var answer = await services.Os.TryAsk(new StrangerCame(connection), Deadlines.Replica);
+            if (answer is not HostSessionFound found)
+                why = answer is false ? HostStrangers.TooMany : Busy;
+            else if ((session = found.Session) is null)
+                await ListenAsync(new(connection));
+        }
+        catch (OperationCanceledException)
+        {
+            why = Stopping;
+        }
+        finally
+        {
+            services.Os.Tell(new StrangerLeft(connection), ActorRefs.NoSender);
             if (session is null)
                 connection.Close(why);
         }
         return session;
-    }
-
-    /// <summary>The oldest gives way, so that idle connections cannot keep a new host out.</summary>
-    bool TryAdmit(Stranger stranger)
-    {
-        Stranger? oldest = null;
-        lock (_lock)
-        {
-            var alike = _strangers.FindAll(one => one.Connection.Address == stranger.Connection.Address);
-            var full = alike.Count >= HostLimits.StrangersPerAddressMax ? alike
-                : _strangers.Count >= HostLimits.StrangersMax ? _strangers : null;
-            if (full is not null && !_strangers.Remove((oldest = full.Find(static one => !one.HasToken))!))
-                return false;
-            _strangers.Add(stranger);
-        }
-        oldest?.Connection.Close("too many machines are joining; try again");
-        return true;
     }
 
     async Task ListenAsync(Stranger stranger)
@@ -100,7 +88,7 @@ sealed class HostAcceptor(HostServices services) : IHostAcceptor
                 try
                 {
                     await (kind == HostStream.Join
-                        ? HostJoining.ServeAsync(services, connection.Remote, stream, OnToken, cancel)
+                        ? HostJoining.ServeAsync(services, connection.Remote, stream, OnTokenAsync, cancel)
                         : RefuseAsync(connection.Remote, stream, cancel));
                 }
                 catch (Exception fault) when (FrameStream.IsEnd(fault))
@@ -113,9 +101,9 @@ sealed class HostAcceptor(HostServices services) : IHostAcceptor
             }));
         late.Unregister();
 
-        void OnToken(string hash)
+        async Task OnTokenAsync(string hash)
         {
-            if (!_joins.TryTake(hash, services.Now))
+            if (await services.Os.TryAsk(new StrangerHasToken(connection, hash), Deadlines.Replica) is not true)
                 throw new Refusal(Refusal.Unavailable, "too many machines are joining with this token; try again");
             stranger.HasToken = true;
             limit.Reset(TableClient.Deadline);
@@ -126,17 +114,25 @@ sealed class HostAcceptor(HostServices services) : IHostAcceptor
     {
         var why = new Refusal(Refusal.Denied, "the member does not know this host; if that lasts, as after a restore "
             + "from a backup, get a token with `quil host invite` and join again");
-        if (services.Roster.Removed.GetValueOrDefault(key) is { } host && await IsRemovedAsync(key, cancel))
+        if (services.Roster.Snapshot.Removed.GetValueOrDefault(key) is { } host && await IsRemovedAsync(key, cancel))
             why = new(HostedCalls.Removed, $"{host.Name} was removed from the network");
         await new FrameStream(stream).WriteAsync(HostFrame.Refusing(why), cancel);
     }
 
     /// <summary>The host may delete its data on this answer, and a local row may never commit.</summary>
-    async Task<bool> IsRemovedAsync(Bytes32 key, CancellationToken cancel) => _removed.ContainsKey(key)
-        || (_calls.TryTake(1, services.Now)
-            && await services.Table.AskAsync(PoolCalls.List(), cancel) is { IsRefusal: false } answer
-            && PoolCalls.Read(answer).Removed.Contains(key) && (_removed[key] = true));
+    async Task<bool> IsRemovedAsync(Bytes32 key, CancellationToken cancel)
+    {
+        var state = await services.Os.TryAsk(new CheckRemoval(key), Deadlines.Replica);
+        if (state is not RemovalState.MayAsk)
+            return state is RemovalState.Confirmed;
+        if (await services.Table.AskAsync(PoolCalls.List(), cancel) is not { IsRefusal: false } answer
+            || !PoolCalls.Read(answer).Removed.Contains(key))
+            return false;
+        services.Os.Tell(new RemovalConfirmed(key), ActorRefs.NoSender);
+        return true;
+    }
 
+    /// <summary>Counts the streams of one connection, so that further ones cost no message.</summary>
     sealed class Stranger(IHostConnection connection)
     {
         long _streams;

@@ -39,7 +39,7 @@ static class HostJoining
     /// <param name="key">What the handshake of the connection has proved.</param>
     /// <param name="onToken">Gets the token's hash before the call of the table, and may refuse it.</param>
     public static async Task ServeAsync(
-        HostServices services, Bytes32 key, Stream stream, Action<string> onToken, CancellationToken cancel)
+        HostServices services, Bytes32 key, Stream stream, Func<string, Task> onToken, CancellationToken cancel)
     {
         using var limit = new TimeLimit(services.System, HostLimits.RequestWaitMax, cancel);
         var frames = new FrameStream(stream);
@@ -51,7 +51,7 @@ static class HostJoining
             if (request.Kind != HostFrameKind.Join || !JoinToken.WasIssued(services.Node.Account, token, Invitee.Host))
                 throw HostInvitations.Unknown;
             var claim = new HostClaim(JoinToken.HashOf(token), key);
-            onToken(claim.Hash);
+            await onToken(claim.Hash);
             limit.Reset(TableClient.Deadline);
             var listing = PoolCalls.Read(await services.Table.AskAsync(
                 onlyChecks ? PoolCalls.Check(claim) : PoolCalls.Claim(claim), limit.Token));

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Hosts;
 
-/// <summary>Stores the log lines and samples that one host sends for its apps. Thread-safe.</summary>
+/// <summary>The part of <see cref="HostSessionActor"/> that stores the log lines and samples of its apps.</summary>
 sealed class HostOutput(HostServices services, HostRow host, HostQuota quota)
 {
     const int EarlyBytesMax = 256 << 10;
@@ -14,7 +14,6 @@ sealed class HostOutput(HostServices services, HostRow host, HostQuota quota)
     /// <summary>An instance's last lines may follow the end of its role.</summary>
     static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
-    readonly Lock _lock = new();
     readonly TokenBucket _total = new(4 * BytesPerSecond, 2 * BurstBytes);
 
     /// <summary>By serial.</summary>
@@ -31,26 +30,20 @@ sealed class HostOutput(HostServices services, HostRow host, HostQuota quota)
     /// <summary>Call it when a plan has changed that has or had a role for the host.</summary>
     public void OnChanged(DeployedApp app)
     {
-        lock (_lock)
-        {
-            LogOf(app).AssignedAt = services.Now;
-            _earlier.RemoveAll(TryStore);
-            _early.RemoveAll(TryStore);
-        }
+        LogOf(app).AssignedAt = services.Now;
+        _earlier.RemoveAll(TryStore);
+        _early.RemoveAll(TryStore);
     }
 
     public void Add(HostLogLine line)
     {
-        lock (_lock)
-        {
-            if (TryStore(line))
-                return;
-            _earlyBytes = Math.Min(_earlyBytes + CostOf(line), EarlyBytesMax + 1);
-            if (_earlyBytes <= EarlyBytesMax)
-                _early.Add(line);
-            else
-                quota.CountThrottled();
-        }
+        if (TryStore(line))
+            return;
+        _earlyBytes = Math.Min(_earlyBytes + CostOf(line), EarlyBytesMax + 1);
+        if (_earlyBytes <= EarlyBytesMax)
+            _early.Add(line);
+        else
+            quota.CountThrottled();
     }
 
     public void Add(IEnumerable<HostSample> samples)
@@ -68,21 +61,18 @@ sealed class HostOutput(HostServices services, HostRow host, HostQuota quota)
     /// <summary>Reports dropped lines, and forgets the apps that have left.</summary>
     public void OnTick()
     {
-        lock (_lock)
+        _earlier.ForEach(line => TryStore(line));
+        (_earlier, _early, _earlyBytes) = (_early, [], 0);
+        foreach (var (serial, log) in _logs.ToArray())
         {
-            _earlier.ForEach(line => TryStore(line));
-            (_earlier, _early, _earlyBytes) = (_early, [], 0);
-            foreach (var (serial, log) in _logs.ToArray())
+            if (log.Dropped > 0 && Find(log.App, serial) is { } app)
             {
-                if (log.Dropped > 0 && Find(log.App, serial) is { } app)
-                {
-                    services.Apps?.Activity.LogHosted(app, host.Name, app.Version,
-                        $"LogLimit: dropped {log.Dropped} lines, because {host.Name} sent them too fast");
-                }
-                log.Dropped = 0;
-                if (services.Now - log.AssignedAt > Grace && FindAssigned(log.App)?.Serial != serial)
-                    _logs.Remove(serial);
+                services.Apps?.Activity.LogHosted(app, host.Name, app.Version,
+                    $"LogLimit: dropped {log.Dropped} lines, because {host.Name} sent them too fast");
             }
+            log.Dropped = 0;
+            if (services.Now - log.AssignedAt > Grace && FindAssigned(log.App)?.Serial != serial)
+                _logs.Remove(serial);
         }
     }
 

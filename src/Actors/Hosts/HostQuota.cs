@@ -1,127 +1,112 @@
-using Akka.Actor;
-using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Hosts;
 
-/// <summary>Holds one host to the <see cref="HostLimits"/>, over all its connections to this member. A request over a
-/// limit is a <see cref="Refusal"/> with the reason <see cref="HostMessages.Busy"/>. Thread-safe.</summary>
-sealed class HostQuota(HostServices services, HostRow host)
+/// <summary>The counters with which a <see cref="HostSessionActor"/> holds its host to the <see cref="HostLimits"/>,
+/// over all its connections. A request over a limit is a <see cref="Refusal"/> with the reason
+/// <see cref="HostMessages.Busy"/>.</summary>
+sealed class HostQuota(HostRow host, HostSlots slots)
 {
-    static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(10);
+    readonly TokenBucket _frames = new(HostLimits.FrameBytesPerSecond, HostLimits.FrameBytesPerSecond / 8);
+    readonly TokenBucket _reports = new(HostLimits.ReportsPerSecond, HostLimits.ReportsPerSecond * 20);
+    readonly TokenBucket _others = new(HostLimits.OtherCallsPerSecond, HostLimits.OtherCallsPerSecond * 10);
+    readonly HashSet<StreamTicket> _content = [], _aws = [];
 
-    readonly SlotGate _calls = new(services.System, HostLimits.CallsOfHost);
-    readonly SlotGate _scans = new(services.System, HostLimits.ScansOfHost);
-    readonly SlotGate _transfers = new(services.System, HostLimits.TransfersOfHost);
-    readonly SharedBucket _frames = new(HostLimits.FrameBytesPerSecond, HostLimits.FrameBytesPerSecond / 8);
-    readonly SharedBucket _content = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
-    readonly SharedBucket _reports = new(HostLimits.ReportsPerSecond, HostLimits.ReportsPerSecond * 20);
-    readonly SharedBucket _others = new(HostLimits.OtherCallsPerSecond, HostLimits.OtherCallsPerSecond * 10);
-    readonly Amount _waiting = new(HostLimits.WaitingBytesMax), _aws = new(HostLimits.AwsStreamsMax);
-    readonly Amount _streams = new(HostLimits.ContentStreamsMax);
-    long _requests, _throttled;
+    /// <summary>The serial of the app for whose snapshot a stream keeps room.</summary>
+    readonly Dictionary<StreamTicket, long> _rooms = [];
+    long _calls, _heldBytes;
 
-    public long Requests => Volatile.Read(ref _requests);
+    public long Requests { get; private set; }
 
-    public long Throttled => Volatile.Read(ref _throttled);
+    public long Throttled { get; private set; }
 
-    public int RunningCalls => _calls.Running + _scans.Running;
+    public int OpenStreams => _content.Count + _aws.Count;
 
-    public long OpenStreams => _streams.Used + _aws.Used;
+    public static long CostOf(HostFrame frame) => Math.Max(frame.Bytes,
+        frame.Kind is HostFrameKind.Log or HostFrameKind.Reply ? HostLimits.FrameCostMin : HostLimits.RequestCostMin);
 
-    public void CountThrottled() => Interlocked.Increment(ref _throttled);
-
-    public Refusal Busy(string what)
-    {
-        CountThrottled();
-        return new(Refusal.Unavailable, $"{host.Name} has too many {what}; nothing was changed, so try again")
+    public static Refusal Busy(HostRow host, string what)
+        => new(Refusal.Unavailable, $"{host.Name} has too many {what}; nothing was changed, so try again")
         {
             Reason = HostMessages.Busy,
         };
+
+    public void CountThrottled() => Throttled++;
+
+    /// <returns>How long to delay the next read, so that flow control slows the host down.</returns>
+    public TimeSpan PayForFrames(long bytes, TimeSpan now) => _frames.Take(bytes, now);
+
+    /// <returns>False if the host has too many.</returns>
+    public bool TryOpen(StreamTicket stream)
+    {
+        var (open, max) = stream.Kind == HostStream.Aws ? (_aws, HostLimits.AwsStreamsMax)
+            : (_content, HostLimits.ContentStreamsMax);
+        if (open.Count >= max)
+        {
+            Throttled++;
+            return false;
+        }
+        Requests++;
+        Invariant.Require(open.Add(stream), "a stream is opened once");
+        return true;
     }
 
-    /// <summary>Delays the next read, so that flow control slows the host down.</summary>
-    public ValueTask PaceAsync(HostFrame frame) => PauseAsync(_frames, Math.Max(frame.Bytes,
-        frame.Kind is HostFrameKind.Log or HostFrameKind.Reply ? HostLimits.FrameCostMin : HostLimits.RequestCostMin));
+    /// <summary>The stream need not have been admitted.</summary>
+    public void Close(StreamTicket stream)
+    {
+        (stream.Kind == HostStream.Aws ? _aws : _content).Remove(stream);
+        _rooms.Remove(stream);
+        RequireBalance();
+    }
 
-    public ValueTask PaceContentAsync(long bytes) => PauseAsync(_content, bytes);
+    /// <summary>A second reservation allows for one that a broken connection still holds.</summary>
+    public void Reserve(StreamTicket stream, long serial)
+    {
+        if (_rooms.Values.Count(one => one == serial) > 1)
+            throw Refuse("snapshots of one app");
+        Invariant.Require(_content.Contains(stream) && _rooms.TryAdd(stream, serial), "an open stream reserves once");
+    }
 
-    /// <returns>Null if the host has too many.</returns>
-    public IDisposable? TryOpen(HostStream kind) => Counted((kind == HostStream.Aws ? _aws : _streams).TryTake(1));
+    /// <summary>Counts a call's memory until it is released.</summary>
+    /// <returns>The bytes that were counted.</returns>
+    public long Hold(HostFrame request)
+    {
+        var bytes = CostOf(request);
+        if (_heldBytes + bytes > HostLimits.WaitingBytesMax)
+            throw Refuse("open calls");
+        (_calls, _heldBytes) = (_calls + 1, _heldBytes + bytes);
+        Requests++;
+        return bytes;
+    }
 
-    /// <summary>Counts a request's memory until it is answered.</summary>
-    public IDisposable Hold(HostFrame request)
-        => _waiting.TryTake(Math.Max(request.Bytes, HostLimits.RequestCostMin)) is { } held ? Counted(held)!
-            : throw Busy("open calls");
+    public void Release(long heldBytes)
+    {
+        (_calls, _heldBytes) = (_calls - 1, _heldBytes - heldBytes);
+        RequireBalance();
+    }
 
     /// <summary>A changed report costs a commit, and a change of the app on every member.</summary>
-    public void RequireRate(bool isReport)
+    public void RequireRate(bool isReport, TimeSpan now)
     {
-        if (!(isReport ? _reports : _others).TryTake(1, services.Now))
-            throw Busy("calls per second");
+        if (!(isReport ? _reports : _others).TryTake(1, now))
+            throw Refuse("calls per second");
     }
 
-    /// <param name="kind">One kind cannot take all slots.</param>
-    /// <param name="bytes">The most that the request and its response take.</param>
-    public ValueTask<IDisposable> EnterCallAsync(string kind, long bytes)
-        => EnterAsync(_calls, services.Calls, kind, host.Pool, bytes);
-
-    /// <inheritdoc cref="EnterCallAsync"/>
-    public ValueTask<IDisposable> EnterScanAsync(string kind) => EnterAsync(_scans, services.Scans, kind, host.Pool, 0);
-
-    /// <inheritdoc cref="EnterCallAsync"/>
-    public ValueTask<IDisposable> EnterTransferAsync(string kind, long bytes)
-        => EnterAsync(_transfers, services.Transfers, kind, $"{host.Pool}/{kind}", bytes);
-
-    public static ValueTask PauseAsync(ActorSystem system, SharedBucket bucket, long cost)
-        => bucket.Take(cost, system.Scheduler.MonotonicClock) is var pause && pause >= PauseMin
-            ? new(system.Delay(pause)) : default;
-
-    IDisposable? Counted(IDisposable? taken)
+    Refusal Refuse(string what)
     {
-        Interlocked.Increment(ref taken is null ? ref _throttled : ref _requests);
-        return taken;
+        Throttled++;
+        return Busy(host, what);
     }
 
-    ValueTask PauseAsync(SharedBucket bucket, long cost) => PauseAsync(services.System, bucket, cost);
-
-    async ValueTask<IDisposable> EnterAsync(SlotGate own, SlotGate shared, string kind, string share, long bytes)
+    /// <summary>Only the member's own tasks give back, and each frees its slot first.</summary>
+    void RequireBalance()
     {
-        var first = await own.EnterAsync(kind, bytes) ?? throw Busy("requests under way");
-        if (await shared.EnterAsync(share, bytes) is { } second)
-            return new Both(first, second);
-        first.Dispose();
-        throw Busy("requests under way, together with the other hosts");
-    }
-
-    public sealed class Both(IDisposable first, IDisposable second) : IDisposable
-    {
-        public void Dispose()
-        {
-            second.Dispose();
-            first.Dispose();
-        }
-    }
-
-    sealed class Amount(long max)
-    {
-        long _used;
-
-        public long Used => Volatile.Read(ref _used);
-
-        public Part? TryTake(long count)
-        {
-            if (Interlocked.Add(ref _used, count) <= max)
-                return new(this, count);
-            Interlocked.Add(ref _used, -count);
-            return null;
-        }
-
-        public sealed class Part(Amount whole, long count) : IDisposable
-        {
-            public void Dispose() => Interlocked.Add(ref whole._used, -count);
-        }
+        Invariant.Require(_calls >= 0 && _heldBytes >= 0, "a host's quota is never below zero");
+        Invariant.Require(_calls > 0 || _heldBytes == 0, "a host without calls holds no memory");
+        Invariant.Require(_content.Count > 0 || _rooms.Count == 0, "a host without streams reserves no room");
+        Invariant.Require(_calls + _content.Count > 0 || slots.IsIdle, "a host without requests has no slot");
     }
 }

@@ -4,38 +4,29 @@ using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
+using static QuilActors.Actors.Hosts.SessionMessages;
 
 namespace QuilActors.Actors.Hosts;
 
-/// <summary>A member's end of the requests and notices of one <see cref="MemberClient"/>.</summary>
-/// <param name="ended">Withdraws the open calls.</param>
-sealed class HostRequests(
-    HostServices services, HostSession session, CallChannel channel, CancellationToken ended)
+/// <summary>The part of <see cref="HostSessionActor"/> that admits the calls of a <see cref="MemberClient"/>. Each is
+/// answered by a task, which does not touch the quota.</summary>
+sealed class HostRequests(HostServices services, HostRow host, HostQuota quota, HostSlots slots)
 {
     const int PageBytes = 3 * TableLimits.PartBytes / 2;
 
-    readonly HostQuota _quota = session.Quota;
-
-    /// <exception cref="Refusal">A notice is malformed.</exception>
-    /// <exception cref="IOException">The host does not read its responses.</exception>
-    public void Receive(HostFrame frame)
+    public void Begin(CallRead read)
     {
-        if (channel.UnsentBytes > HostLimits.UnsentBytesMax)
-            throw new IOException("the host does not read its responses");
-        switch (frame)
+        OpenCall? open = null;
+        try
         {
-            case { Kind: HostFrameKind.Log }:
-                session.Output.Add(frame.Read(HostLogLine.Read));
-                break;
-            case { Kind: HostFrameKind.Samples }:
-                session.Output.Add(frame.Read(HostSample.ReadAll));
-                break;
-            case { Kind: HostFrameKind.Call or HostFrameKind.Settings, Id: not 0 }:
-                Background.Run(() => AnswerAsync(frame));
-                break;
-            default:
-                channel.RefuseUnknown(frame);
-                break;
+            open = new(read.Link, quota.Hold(read.Frame));
+            var call = read.Frame.Kind == HostFrameKind.Call ? read.Frame.Read(HostMessages.ReadCall) : null;
+            var enter = Admit(call);
+            Background.Run(() => AnswerAsync(read, call, enter, open));
+        }
+        catch (Refusal refusal)
+        {
+            read.Channel.TrySend(HostFrame.Refusing(refusal) with { Id = read.Frame.Id }, open);
         }
     }
 
@@ -45,51 +36,48 @@ sealed class HostRequests(
             Reason = RequestExecutor.IsOutcomeUnknown(answer) ? HostMessages.OutcomeUnknown : null,
         });
 
-    /// <summary>Its slot stays taken until the response is written, which bounds what waits for a slow host.</summary>
-    async Task AnswerAsync(HostFrame request)
+    /// <returns>What waits for the call's slot.</returns>
+    Func<ValueTask<IDisposable>> Admit(Call? call)
     {
-        IDisposable? slot = null;
+        switch (call)
+        {
+            case { Service: DatabaseCalls.Service, Action: nameof(DatabaseCalls.Append) }:
+                return () => slots.EnterCallAsync(call.Action, call.Input.Length);
+            case { Service: DatabaseCalls.Service, Action: nameof(DatabaseCalls.Read) }:
+                return () => slots.EnterCallAsync(call.Action, PageBytes);
+            case { Service: HostedCalls.Service, Action: nameof(HostedCalls.StoreSegment) }:
+                quota.RequireRate(isReport: false, services.Now);
+                return () => slots.EnterTransferAsync(HostTransfers.Write, DatabaseLimits.ObjectBytesMax);
+            case { Action: nameof(ProcessCalls.Report) or nameof(ProcessCalls.ReportStandby) }:
+                quota.RequireRate(isReport: true, services.Now);
+                return () => slots.EnterCallAsync(nameof(ProcessCalls.Report), call.Input.Length);
+            default:
+                quota.RequireRate(isReport: false, services.Now);
+                return () => slots.EnterScanAsync(call?.Service == DatabaseToolCalls.Service ? call.Service : "");
+        }
+    }
+
+    async Task AnswerAsync(CallRead read, Call? call, Func<ValueTask<IDisposable>> enter, OpenCall open)
+    {
         var response = HostFrame.Refusing(
             new(Refusal.Unavailable, "the member has failed") { Reason = HostMessages.OutcomeUnknown });
         try
         {
-            using var held = _quota.Hold(request);
-            var call = request.Kind == HostFrameKind.Call ? request.Read(HostMessages.ReadCall) : null;
-            slot = await EnterAsync(call);
+            open.Slot = await enter();
             response = call is null ? await DescribeAsync()
-                : ToFrame(await services.Gate.CallAsync(session.Host.Key, call, ended));
+                : ToFrame(await services.Gate.CallAsync(host.Key, call, read.Ended));
         }
         catch (Refusal refusal)
         {
             response = HostFrame.Refusing(refusal);
         }
-        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        catch (OperationCanceledException) when (read.Ended.IsCancellationRequested)
         {
             // Nobody waits for the response.
         }
         finally
         {
-            channel.TrySend(response with { Id = request.Id }, slot);
-        }
-    }
-
-    ValueTask<IDisposable> EnterAsync(Call? call)
-    {
-        switch (call)
-        {
-            case { Service: DatabaseCalls.Service, Action: nameof(DatabaseCalls.Append) }:
-                return _quota.EnterCallAsync(call.Action, call.Input.Length);
-            case { Service: DatabaseCalls.Service, Action: nameof(DatabaseCalls.Read) }:
-                return _quota.EnterCallAsync(call.Action, PageBytes);
-            case { Service: HostedCalls.Service, Action: nameof(HostedCalls.StoreSegment) }:
-                _quota.RequireRate(isReport: false);
-                return _quota.EnterTransferAsync(HostTransfers.Write, DatabaseLimits.ObjectBytesMax);
-            case { Action: nameof(ProcessCalls.Report) or nameof(ProcessCalls.ReportStandby) }:
-                _quota.RequireRate(isReport: true);
-                return _quota.EnterCallAsync(nameof(ProcessCalls.Report), call.Input.Length);
-            default:
-                _quota.RequireRate(isReport: false);
-                return _quota.EnterScanAsync(call?.Service == DatabaseToolCalls.Service ? call.Service : "");
+            read.Channel.TrySend(response with { Id = read.Frame.Id }, open);
         }
     }
 
@@ -106,6 +94,18 @@ sealed class HostRequests(
         catch (IOException failure)
         {
             throw new Refusal(Refusal.Unavailable, $"{failure.Message}; try again");
+        }
+    }
+
+    /// <summary>It is disposed once its response is written, which bounds what waits for a slow host.</summary>
+    sealed class OpenCall(HostLink link, long heldBytes) : IDisposable
+    {
+        public IDisposable? Slot { get; set; }
+
+        public void Dispose()
+        {
+            Slot?.Dispose();
+            link.Tell(new CallEnded(heldBytes));
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using QuilActors.Actors.Apps;
@@ -11,8 +10,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Hosts;
 
-/// <summary>The hosts in this member's replica of the table, and their sessions. The replica may be stale, so this
-/// decides only who may connect: the leader admits each call. Thread-safe.</summary>
+/// <summary>Where <see cref="HostsSupervisor"/> publishes its <see cref="RosterSnapshot"/> for other threads.</summary>
 /// <param name="self">This member's name.</param>
 [Secret]
 sealed class HostRoster(ActorSystem system, string self) : IPoolHosts
@@ -20,33 +18,17 @@ sealed class HostRoster(ActorSystem system, string self) : IPoolHosts
     /// <summary>By then the leader has moved the apps of a host that no member hears.</summary>
     static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(20);
 
-    readonly ConcurrentDictionary<Bytes32, HostSession> _sessions = [];
-    volatile IReadOnlyDictionary<Bytes32, HostRow> _current = new Dictionary<Bytes32, HostRow>();
-    volatile IReadOnlyDictionary<Bytes32, HostRow> _removed = new Dictionary<Bytes32, HostRow>();
-    volatile HashSet<Bytes32> _present = [];
-    volatile bool _isLeader;
+    /// <summary>Only the supervisor sets it.</summary>
+    public RosterSnapshot Snapshot { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+        = new();
 
-    public IReadOnlyDictionary<Bytes32, HostRow> Current { get => _current; set => _current = value; }
+    public SessionView? Find(Bytes32 key) => Snapshot.Views.GetValueOrDefault(key);
 
-    public IReadOnlyDictionary<Bytes32, HostRow> Removed { get => _removed; set => _removed = value; }
-
-    /// <summary>Those that the leader has not found lost.</summary>
-    public HashSet<Bytes32> Present { get => _present; set => _present = value; }
-
-    /// <summary>Whether this member leads the table.</summary>
-    public bool IsLeader { get => _isLeader; set => _isLeader = value; }
-
-    /// <summary>Those of the current hosts, in the order in which they joined.</summary>
-    public IEnumerable<HostSession> Sessions
-        => _sessions.Values.Where(one => Current.ContainsKey(one.Host.Key)).OrderBy(static one => one.Host.Number);
-
-    public HostSession? Find(Bytes32 key) => Current.ContainsKey(key) ? _sessions.GetValueOrDefault(key) : null;
-
-    public void Add(HostSession session) => _sessions[session.Host.Key] = session;
-
-    public void Remove(HostSession session) => _sessions.TryRemove(KeyValuePair.Create(session.Host.Key, session));
-
-    public string? NameOf(Bytes32 key) => (Current.GetValueOrDefault(key) ?? Removed.GetValueOrDefault(key))?.Name;
+    public string? NameOf(Bytes32 key)
+    {
+        var roster = Snapshot;
+        return (roster.Current.GetValueOrDefault(key) ?? roster.Removed.GetValueOrDefault(key))?.Name;
+    }
 
     public bool IsConnected(Bytes32 key) => Find(key)?.IsResponsive == true;
 
@@ -63,20 +45,21 @@ sealed class HostRoster(ActorSystem system, string self) : IPoolHosts
 
     public IEnumerable<HealthIssue> Issues()
     {
-        var cutOff = Current.Values.Where(one => Present.Contains(one.Key) && IsCutOff(one.Key));
+        var roster = Snapshot;
+        var cutOff = roster.Current.Values.Where(one => roster.Present.Contains(one.Key) && IsCutOff(one.Key));
         if (string.Join(", ", cutOff.Select(static one => one.Name)) is [_, ..] names)
         {
             yield return new(HealthModel.Hosts, IsFault: false,
                 $"{self} cannot reach {names}, so it answers 503 for apps that run only there",
                 $"let {names} connect to the peer port of {self}; `quil status` on a host shows why it cannot");
         }
-        foreach (var session in Sessions)
+        foreach (var session in roster.Sessions)
         {
             var (name, report) = (session.Host.Name, session.IsResponsive ? session.Report : null);
-            if (session.HasCopy)
+            if (system.Scheduler.MonotonicClock < session.CopyUntil)
             {
-                yield return new(HealthModel.Hosts, IsFault: false, session.CopyWarning, HostSession.CopyRemedy)
-                { Subject = name };
+                var copy = SessionView.CopyWarning(session.Host);
+                yield return new(HealthModel.Hosts, IsFault: false, copy, SessionView.CopyRemedy) { Subject = name };
             }
             if (report?.WrongBytes is { } wrong)
                 yield return DiskFaults.IssueOf(name, wrong, isHost: true);
@@ -90,15 +73,15 @@ sealed class HostRoster(ActorSystem system, string self) : IPoolHosts
         meter.CreateObservableGauge("quil_host_connected", () => ByHost(static one => one.IsResponsive ? 1 : 0),
             description: "Whether a host answers this member.");
         meter.CreateObservableGauge("quil_host_round_trip_seconds",
-            () => ByHost(static one => one.RoundTrip?.TotalSeconds),
+            () => ByHost(static one => one.Newest?.RoundTrip?.TotalSeconds),
             description: "The shortest of the last round trips between this member and a host.");
-        meter.CreateObservableCounter("quil_host_requests_total", () => ByHost(static one => one.Quota.Requests),
+        meter.CreateObservableCounter("quil_host_requests_total", () => ByHost(static one => one.Requests),
             description: "The calls and streams that a host has sent to this member.");
-        meter.CreateObservableCounter("quil_host_throttled_total", () => ByHost(static one => one.Quota.Throttled),
+        meter.CreateObservableCounter("quil_host_throttled_total", () => ByHost(static one => one.Throttled),
             description: "The requests and log lines of a host that were over a limit of this member.");
 
-        IEnumerable<Measurement<double>> ByHost(Func<HostSession, double?> read) =>
-            from session in Sessions
+        IEnumerable<Measurement<double>> ByHost(Func<SessionView, double?> read) =>
+            from session in Snapshot.Sessions
             let value = read(session)
             where value is not null
             select new Measurement<double>(value.Value, new("host", session.Host.Name), new("pool", session.Host.Pool));

@@ -45,6 +45,8 @@ sealed class HostServices(
 
     public SlotGate Transfers { get; } = new(system, HostLimits.Transfers);
 
+    public HostFrame Ping() => HostFrame.Of(HostFrameKind.Ping, writer => writer.Flag(roster.Snapshot.IsLeader));
+
     /// <summary>The current members, as far as this one knows their addresses.</summary>
     public MemberContact[] ContactsIn(PeerList peers) =>
     [

@@ -4,8 +4,9 @@ using QuilActors.Protocols.Services.Hosts;
 
 namespace QuilActors.Actors.Hosts;
 
-/// <summary>A member's end of the streams of one host's <see cref="MemberContent"/>. Thread-safe.</summary>
-sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota, HostOutput output)
+/// <summary>A member's end of one stream of a host's <see cref="MemberContent"/>.</summary>
+/// <param name="reserveAsync">Counts a reservation for an app's snapshot until the stream ends, or refuses it.</param>
+sealed class HostTransfers(HostServices services, HostRow host, HostSlots slots, Func<string, Task> reserveAsync)
 {
     /// <summary>The kinds of transfers, which do not take each other's slots.</summary>
     public const string Read = "read", Write = "write", Archive = "archive";
@@ -15,12 +16,12 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
     /// <summary>For the table and the object store, and for a host that unpacks what it has read.</summary>
     static readonly TimeSpan StepMax = TimeSpan.FromMinutes(1);
 
-    readonly Lock _lock = new();
-    readonly List<long> _snapshots = [];
+    public static Refusal NoSuchApp(HostRow host)
+        => new(Refusal.Unavailable, $"this member knows of no such app on {host.Name}");
 
     public async Task ServeAsync(Stream stream, CancellationToken cancel)
     {
-        await quota.PaceContentAsync(HostLimits.StreamCostMin);
+        await slots.PaceContentAsync(HostLimits.StreamCostMin);
         using var limit = new TimeLimit(services.System, HostLimits.RequestWaitMax, cancel);
         var frames = new FrameStream(stream);
         var request = await frames.ReadAsync(HostLimits.RequestBytesMax, limit.Token);
@@ -51,13 +52,13 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
     async Task GetAsync(FrameStream frames, HostFrame request, TimeLimit limit)
     {
         var (key, bytesMax) = Parse(request);
-        using var slot = await quota.EnterTransferAsync(Read, DatabaseLimits.ObjectBytesMax);
+        using var slot = await slots.EnterTransferAsync(Read, DatabaseLimits.ObjectBytesMax);
         if (await services.Gate.GetAsync(host.Key, key, limit.Token) is not var (info, content))
         {
             await frames.WriteAsync(HostMessages.ToFrame([]), limit.Token);
             return;
         }
-        await quota.PaceContentAsync(content.Length);
+        await slots.PaceContentAsync(content.Length);
         if (content.Length > bytesMax)
             throw new Refusal(IAppObjects.TooLarge, $"{key} has {content.Length} bytes, over {bytesMax}");
         limit.Reset(HostLimits.TransferMax(content.Length));
@@ -69,8 +70,8 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
         var (key, bytes) = Parse(request);
         if (bytes > DatabaseLimits.ObjectBytesMax)
             throw new Refusal(IAppObjects.TooLarge, $"an object may have {DatabaseLimits.ObjectBytesMax} bytes");
-        using var slot = await quota.EnterTransferAsync(Write, bytes);
-        await quota.PaceContentAsync(Math.Max(bytes, HostLimits.PutCostMin));
+        using var slot = await slots.EnterTransferAsync(Write, bytes);
+        await slots.PaceContentAsync(Math.Max(bytes, HostLimits.PutCostMin));
         limit.Reset(HostLimits.TransferMax(bytes));
         await frames.WriteAsync(HostFrame.Replying(), limit.Token);
         var data = await frames.ReadAsync((int)bytes, limit.Token);
@@ -84,8 +85,8 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
     async Task ListAsync(FrameStream frames, HostFrame request, CancellationToken cancel)
     {
         var (prefix, after) = request.Read(static (ref r) => (HostMessages.Key(ref r), HostMessages.Key(ref r)));
-        using var slot = await quota.EnterTransferAsync(Read, PageBytes);
-        await quota.PaceContentAsync(PageBytes);
+        using var slot = await slots.EnterTransferAsync(Read, PageBytes);
+        await slots.PaceContentAsync(PageBytes);
         var page = await services.Gate.ListAsync(host.Key, prefix, after.Length == 0 ? null : after, cancel);
         await frames.WriteAsync(HostMessages.ToFrame(page), cancel);
     }
@@ -93,7 +94,7 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
     async Task SendArchiveAsync(FrameStream frames, HostFrame request, TimeLimit limit)
     {
         var sha256 = Parse(request).Name;
-        using var slot = await quota.EnterTransferAsync(Archive, ArchiveBufferBytes);
+        using var slot = await slots.EnterTransferAsync(Archive, ArchiveBufferBytes);
         var file = await services.Gate.FindArchiveAsync(host.Key, sha256, limit.Token);
         var archives = services.Ports.Processes?.Value.Archives
             ?? throw new Refusal(Refusal.Unavailable, "this member serves no archives");
@@ -103,7 +104,7 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
             var chunk = new byte[ChunkBytes];
             while (await content.ReadAsync(chunk, limit.Token) is > 0 and var count)
             {
-                await quota.PaceContentAsync(count);
+                await slots.PaceContentAsync(count);
                 limit.Reset(StepMax);
                 await frames.WriteAsync(new HostFrame(HostFrameKind.Data, 0, chunk.AsMemory(0, count)), limit.Token);
             }
@@ -111,43 +112,27 @@ sealed class HostTransfers(HostServices services, HostRow host, HostQuota quota,
         await frames.WriteAsync(HostFrame.Replying(), limit.Token);
     }
 
-    /// <summary>What a host reserves is bounded by its own data, since the snapshots of other pools wait for it. A
-    /// second reservation allows for one that a broken connection still holds. A slow upload goes on without its
-    /// reservation.</summary>
+    /// <summary>What a host reserves is bounded by its own data, since the snapshots of other pools wait for it. A slow
+    /// upload goes on without its reservation.</summary>
     async Task KeepRoomAsync(FrameStream frames, HostFrame request, TimeLimit limit)
     {
         var (name, bytes) = Parse(request);
-        quota.RequireRate(isReport: true);
-        if (output.FindAssigned(name) is not { } app || services.Apps?.Scope is not { } scope)
-            throw new Refusal(Refusal.Unavailable, $"this member knows of no such app on {host.Name}");
-        lock (_lock)
+        await reserveAsync(name);
+        var scope = services.Apps?.Scope ?? throw NoSuchApp(host);
+        bytes = Math.Min(bytes, SnapshotBytesMin + (2 * services.Ports.DataBytes.GetValueOrDefault(name)));
+        var received = services.Ports.ReceivedBytes.GetValueOrDefault(name);
+        await scope.Snapshots.HoldForHostAsync(scope.Peers, bytes, HasProgressed, async () =>
         {
-            if (_snapshots.Count(serial => serial == app.Serial) > 1)
-                throw quota.Busy("snapshots of one app");
-            _snapshots.Add(app.Serial);
-        }
-        try
-        {
-            bytes = Math.Min(bytes, SnapshotBytesMin + (2 * services.Ports.DataBytes.GetValueOrDefault(name)));
-            var received = services.Ports.ReceivedBytes.GetValueOrDefault(name);
-            await scope.Snapshots.HoldForHostAsync(scope.Peers, bytes, HasProgressed, async () =>
-            {
-                await frames.WriteAsync(HostFrame.Replying(), limit.Token);
-                limit.Reset(HostLimits.TransferMax(bytes));
-                await frames.AwaitEndAsync(limit.Token).ConfigureAwait(
-                    ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            });
+            await frames.WriteAsync(HostFrame.Replying(), limit.Token);
+            limit.Reset(HostLimits.TransferMax(bytes));
+            await frames.AwaitEndAsync(limit.Token).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        });
 
-            bool HasProgressed()
-            {
-                (var earlier, received) = (received, services.Ports.ReceivedBytes.GetValueOrDefault(name));
-                return Math.Abs(received - earlier) >= HostLimits.PutCostMin;
-            }
-        }
-        finally
+        bool HasProgressed()
         {
-            lock (_lock)
-                _snapshots.Remove(app.Serial);
+            (var earlier, received) = (received, services.Ports.ReceivedBytes.GetValueOrDefault(name));
+            return Math.Abs(received - earlier) >= HostLimits.PutCostMin;
         }
     }
 }

@@ -22,7 +22,7 @@ sealed class HostsStarter
     {
         if (message is GetHostAcceptor)
             _context.Sender.Tell(_acceptor);
-        else if (message is FindHostSession or HostedAppChanged)
+        else if (message is FindHostSession or StrangerMessage or HostedAppChanged)
             Supervisor().Forward(message);
         else
             return false;

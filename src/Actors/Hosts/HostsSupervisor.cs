@@ -17,14 +17,13 @@ namespace QuilActors.Actors.Hosts;
 sealed record FindHostSession(Bytes32 Key) : IDeadLetterSuppression;
 
 /// <param name="Session">Null unless the key is that of a host.</param>
-[Secret]
-sealed record HostSessionFound(HostSession? Session) : IDeadLetterSuppression;
+sealed record HostSessionFound(IActorRef? Session) : IDeadLetterSuppression;
 
 /// <summary>To /user/os: this app was set in the directory, or removed from it.</summary>
 sealed record HostedAppChanged(string App) : IDeadLetterSuppression;
 
-/// <summary>/user/os/hosts: keeps the <see cref="HostRoster"/> current and supervises a session for each host. It tells
-/// hosts of changes, and the leader of the hosts that answer. It has no timer while there are no hosts.</summary>
+/// <summary>/user/os/hosts: owns the roster and the strangers, and supervises a session for each host. It tells hosts
+/// of changes, and the leader of the hosts that answer. It has no timer while there are no hosts.</summary>
 sealed class HostsSupervisor : Keeper, IInspectable
 {
     public const string Name = "hosts";
@@ -33,8 +32,8 @@ sealed class HostsSupervisor : Keeper, IInspectable
     static readonly TimeSpan Interval = HostLimits.PingInterval / 2;
 
     readonly HostServices _services;
-    readonly HostRoster _roster;
-    readonly List<(FindHostSession Find, IActorRef Sender)> _waiting = [];
+    readonly HostStrangers _strangers = new();
+    readonly List<(Bytes32 Key, IActorRef Sender)> _waiting = [];
 
     /// <summary>The machines that had a role in each app at its last change.</summary>
     readonly Dictionary<string, Bytes32[]> _roles = [];
@@ -45,22 +44,19 @@ sealed class HostsSupervisor : Keeper, IInspectable
 
     HostsSupervisor(HostServices services)
     {
-        (_services, _roster) = (services, services.Roster);
+        _services = services;
         Receive<Tick>(_ => OnTick());
-        Receive<FindHostSession>(find =>
-        {
-            _waiting.Add((find, Sender));
-            Read();
-        });
+        Receive<FindHostSession>(find => LookUp(find.Key));
+        Receive<StrangerMessage>(OnStranger);
         Receive<LocalTable>(OnTable);
         Receive<HostedAppChanged>(changed => OnChanged(changed.App));
         Receive<MemberStanding>(standing => services.Members.Set(standing));
         Receive<PeerList>(OnPeers);
-        Receive<Connected>(_ =>
+        Receive<SessionChanged>(OnSession);
+        Receive<SessionEnded>(ended =>
         {
-            _hasNewcomer = true;
-            if (_reporting == 0)
-                Report();
+            if (ended.Session.Equals(Roster.Views.GetValueOrDefault(ended.Key)?.Session))
+                Roster = Roster with { Views = Roster.Views.Remove(ended.Key) };
         });
         Receive<Reported>(_ =>
         {
@@ -69,12 +65,14 @@ sealed class HostsSupervisor : Keeper, IInspectable
         });
     }
 
+    RosterSnapshot Roster { get => _services.Roster.Snapshot; set => _services.Roster.Snapshot = value; }
+
     public static Props Props(HostServices services) => NodeProps.Of(() => new HostsSupervisor(services));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
-        ["hosts"] = _roster.Current.Count,
-        ["connected"] = _roster.Sessions.Count(static one => one.IsResponsive),
+        ["hosts"] = Roster.Current.Count,
+        ["connected"] = Roster.Sessions.Count(static one => one.IsResponsive),
         ["running calls"] = _services.Calls.Running + _services.Scans.Running,
         ["waiting calls"] = _services.Calls.Waiting + _services.Scans.Waiting,
         ["running transfers"] = _services.Transfers.Running,
@@ -87,6 +85,53 @@ sealed class HostsSupervisor : Keeper, IInspectable
         Read();
     }
 
+    protected override void PostStop() => Roster = Roster with { Views = [] };
+
+    void LookUp(Bytes32 key)
+    {
+        _waiting.Add((key, Sender));
+        Read();
+    }
+
+    void OnStranger(StrangerMessage message)
+    {
+        switch (message)
+        {
+            case StrangerCame came when _strangers.TryAdmit(came.Connection):
+                LookUp(came.Connection.Remote);
+                break;
+            case StrangerCame:
+                Sender.Tell(false);
+                break;
+            case StrangerLeft left:
+                _strangers.Remove(left.Connection);
+                break;
+            case StrangerHasToken token:
+                Sender.Tell(_strangers.TryPresent(token.Connection, token.Hash, _services.Now));
+                break;
+            case CheckRemoval check:
+                Sender.Tell(_strangers.CheckRemoval(check.Key, _services.Now));
+                break;
+            case RemovalConfirmed confirmed:
+                _strangers.ConfirmRemoval(confirmed.Key);
+                break;
+        }
+    }
+
+    void OnSession(SessionChanged changed)
+    {
+        var view = changed.View;
+        if (!view.Session.Equals(SessionOf(view.Host.Key)))
+            return;
+        Roster = Roster with { Views = Roster.Views.SetItem(view.Host.Key, view) };
+        _hasNewcomer |= changed.HasConnected;
+        if (_hasNewcomer && _reporting == 0)
+            Report();
+    }
+
+    /// <returns>Null unless it is a current host, and during the backoff of its session.</returns>
+    IActorRef? SessionOf(Bytes32 key) => Roster.Current.GetValueOrDefault(key) is { } host ? Find(host.Name) : null;
+
     void OnTick()
     {
         if (_ticks++ % 2 == 1)
@@ -97,8 +142,8 @@ sealed class HostsSupervisor : Keeper, IInspectable
         }
         _services.Node.Consensus.Tell(GetMembers.Instance);
         _services.Node.Net.Tell(new GetPeers());
-        foreach (var host in _roster.Current.Values)
-            Find(host.Name)?.Tell(new HostSessionActor.Check());
+        foreach (var host in Roster.Current.Values)
+            Find(host.Name)?.Tell(new SessionMessages.Check());
     }
 
     void Read()
@@ -113,32 +158,33 @@ sealed class HostsSupervisor : Keeper, IInspectable
     void OnTable(LocalTable table)
     {
         _isReading = false;
-        _roster.IsLeader = table.Leader == _services.Members.Self;
+        Roster = Roster with { IsLeader = table.Leader == _services.Members.Self };
         if (table.Rows is { } rows)
         {
-            var (before, hosts) = (_roster.Current, HostRows.All(rows).ToDictionary(static one => one.Key));
-            var gone = before.Values.Where(one => hosts.GetValueOrDefault(one.Key)?.Number != one.Number).ToList();
-            if (!_hasRead || gone.Count > 0 || _waiting.Exists(one => IsNewlyRemoved(one.Find.Key)))
-                _roster.Removed = HostRows.AllRemoved(rows).ToDictionary(static one => one.Key);
-            _roster.Present = [.. hosts.Values.Where(one => HostPresence.IsPresent(rows, one)).Select(one => one.Key)];
-            (_roster.Current, _hasRead) = (hosts, true);
+            var (before, hosts) = (Roster, HostRows.All(rows).ToDictionary(static one => one.Key));
+            var gone = before.Current.Values
+                .Where(one => hosts.GetValueOrDefault(one.Key)?.Number != one.Number).ToList();
+            Roster = before with
+            {
+                Current = hosts,
+                Removed = !_hasRead || gone.Count > 0 || _waiting.Exists(one => IsNewlyRemoved(one.Key))
+                    ? HostRows.AllRemoved(rows).ToDictionary(static one => one.Key) : before.Removed,
+                Present = hosts.Keys.Where(key => HostPresence.IsPresent(rows, hosts[key])).ToHashSet(),
+                Views = before.Views.RemoveRange(gone.Select(static one => one.Key)),
+            };
+            _hasRead = true;
             // A removed host dials again, and is told why once a majority has confirmed it.
             gone.ForEach(one => Release(one.Name));
 
             bool IsNewlyRemoved(Bytes32 key)
-                => !_roster.Removed.ContainsKey(key) && HostRows.FindRemoved(rows, key) is not null;
+                => !before.Removed.ContainsKey(key) && HostRows.FindRemoved(rows, key) is not null;
         }
-        foreach (var host in _roster.Current.Values)
+        foreach (var host in Roster.Current.Values)
             Keep(host.Name, () => HostSessionActor.Props(_services, host));
-        foreach (var (find, sender) in _waiting)
-        {
-            if (_roster.Current.GetValueOrDefault(find.Key) is { } host && Find(host.Name) is { } child)
-                child.Tell(find, sender);
-            else
-                sender.Tell(new HostSessionFound(null));
-        }
+        foreach (var (key, sender) in _waiting)
+            sender.Tell(new HostSessionFound(SessionOf(key)));
         _waiting.Clear();
-        if (_roster.Current.Count == 0 && (_hasRead || _roles.Count == 0))
+        if (Roster.Current.Count == 0 && (_hasRead || _roles.Count == 0))
             Timers.Cancel(nameof(Tick));
         else if (!Timers.IsTimerActive(nameof(Tick)))
             Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
@@ -152,9 +198,9 @@ sealed class HostsSupervisor : Keeper, IInspectable
         if (now.Length > 0)
             _roles[name] = now;
         foreach (var key in now.Union(before ?? []))
-            _roster.Find(key)?.Hint(app);
+            SessionOf(key)?.Tell(new SessionMessages.Hint(app));
         // No host may have been able to connect to this member since the first one joined.
-        if (_roster.Current.Count == 0 && app?.Pool is not null)
+        if (Roster.Current.Count == 0 && app?.Pool is not null)
             Read();
     }
 
@@ -167,15 +213,15 @@ sealed class HostsSupervisor : Keeper, IInspectable
         if (members.SequenceEqual(_members))
             return;
         _members = members;
-        foreach (var session in _roster.Sessions)
-            session.Hint(null);
+        foreach (var view in Roster.Sessions)
+            view.Session.Tell(new SessionMessages.Hint(null));
     }
 
     /// <summary>A report that waits for a leader must not hold up those that follow.</summary>
     void Report()
     {
         _hasNewcomer = false;
-        Bytes32[] heard = [.. _roster.Sessions.Where(static one => one.WasHeard(HostLimits.PingInterval))
+        Bytes32[] heard = [.. Roster.Sessions.Where(static one => one.WasHeard(HostLimits.PingInterval))
             .Select(static one => one.Host.Key)];
         if (heard.Length == 0)
             return;
@@ -187,8 +233,11 @@ sealed class HostsSupervisor : Keeper, IInspectable
         }, Self, success: static () => new Reported(), failure: static _ => new Reported());
     }
 
-    /// <summary>From a session: its host has connected.</summary>
-    public sealed record Connected : IDeadLetterSuppression;
+    /// <summary>From a session.</summary>
+    /// <param name="HasConnected">Whether it has just admitted a connection.</param>
+    public sealed record SessionChanged(SessionView View, bool HasConnected) : IDeadLetterSuppression;
+
+    public sealed record SessionEnded(Bytes32 Key, IActorRef Session) : IDeadLetterSuppression;
 
     sealed record Tick;
 

@@ -1,5 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Hosts;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Tests.Services.Hosts;
@@ -15,11 +16,13 @@ public sealed class HostShareTests : VirtualTest
     [Fact]
     public void A_token_uses_up_only_its_own_rate()
     {
-        var rates = new JoinRates();
+        var strangers = new HostStrangers();
 
-        Assert.Equal(2 * HostRows.HostsMax, Enumerable.Range(0, 9_999).Count(_ => rates.TryTake("ended", default)));
+        Assert.Equal(2 * HostRows.HostsMax, Enumerable.Range(0, 9_999).Count(_ => Presents("ended")));
 
-        Assert.True(rates.TryTake("open", default));
+        Assert.True(Presents("open"));
+
+        bool Presents(string hash) => strangers.TryPresent(null!, hash, default);
     }
 
     [Fact]
@@ -84,6 +87,19 @@ public sealed class HostShareTests : VirtualTest
         Assert.Equal(GiB, Counted());
 
         long Counted() => world.Transact(tx => HostUploads.WorkingBytesOf(tx, HostedWorld.Notes));
+    }
+
+    [Fact]
+    public void A_call_that_is_rebuilt_for_an_app_of_another_pool_breaks_an_invariant()
+    {
+        var world = new HostedWorld();
+        var host = world.Transact(tx => HostRows.Find(tx, world.Primary(HostedWorld.Notes))!);
+
+        Assert.False(Describes(host).IsRefusal);
+        Assert.Throws<InvariantBrokenException>(() => Describes(host with { Key = default, Pool = "other" }));
+
+        Answer Describes(HostRow caller)
+            => world.Transact(tx => HostRights.RunRebuilt(tx, caller, DatabaseToolCalls.Describe(HostedWorld.Notes)));
     }
 
     sealed class OneMember(SnapshotRoom room) : IAppPeers

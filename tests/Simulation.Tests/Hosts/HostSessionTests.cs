@@ -1,6 +1,8 @@
 using System.Text;
+using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Hosts;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Os.Services;
@@ -26,7 +28,7 @@ public sealed class HostSessionTests : HostTest
         var (host, own) = TakeOver(WithDatabase);
         var quiet = Enumerable.Range(0, 10).Max(_ => TimeOfWrite());
         var (leader, sessions) = (Leader(), Members.Select(member => SessionOf(member, host)).ToList());
-        var (forwarded, running, streams) = (new Dictionary<string, int>(), 0, 0L);
+        var (forwarded, running, streams) = (new Dictionary<string, int>(), 0, 0);
         World.On<MakeCall>((_, made) =>
         {
             if (made.Call is { Service: HostedCalls.Service, Input: var input }
@@ -35,8 +37,8 @@ public sealed class HostSessionTests : HostTest
                 var kind = input.AsSpan().IndexOf("Assignment"u8) > 0 ? "scans" : made.Call.Action;
                 forwarded[kind] = forwarded.GetValueOrDefault(kind) + 1;
             }
-            running = Math.Max(running, sessions.Max(one => one.Quota.RunningCalls));
-            streams = Math.Max(streams, sessions.Max(one => one.Quota.OpenStreams));
+            running = Math.Max(running, sessions.Max(RunningCalls));
+            streams = Math.Max(streams, sessions.Max(OpenStreams));
         });
         var end = World.Now + TimeSpan.FromSeconds(Seconds);
         HostFrame[] flood =
@@ -62,8 +64,8 @@ public sealed class HostSessionTests : HostTest
         Assert.InRange(forwarded["AdmitWrite"] / Sightings, 10, 256 * (Seconds + 1));
         Assert.InRange(running, 10, HostLimits.CallsOfHost.Calls + HostLimits.ScansOfHost.Calls);
         Assert.Equal(HostLimits.ContentStreamsMax, streams);
-        Assert.All(sessions, session => Assert.InRange(
-            session.Quota.Requests, 1_000, (HostLimits.FrameBytesPerSecond / 20_000 * (Seconds + 1)) + 2_000));
+        Assert.All(sessions, session => Assert.InRange(StateOf<long>(session, "requests"),
+            1_000, (HostLimits.FrameBytesPerSecond / 20_000 * (Seconds + 1)) + 2_000));
         Assert.All(Members, member => Assert.InRange(RuntimeOf(member).Activity.Logs.Bytes, 1 << 20, 33 << 20));
 
         async Task FloodAsync(SimNode member)
@@ -104,11 +106,49 @@ public sealed class HostSessionTests : HostTest
         });
 
         Run(30);
-        Assert.Equal((HostLimits.ScansOfHost.CallsPerApp, "\\u001b[2J"), (session.Quota.RunningCalls, session.Version));
+        Assert.Equal(HostLimits.ScansOfHost.CallsPerApp, RunningCalls(session));
+        Assert.Equal("\\u001b[2J", StateOf<string>(session, "version"));
         Assert.True(Request("b").IsOk);
         Run(35);
 
-        Assert.Equal((0, 0), (host.Open.Count, session.Quota.RunningCalls));
+        Assert.Equal((0, 0), (host.Open.Count, RunningCalls(session)));
+    }
+
+    [Fact]
+    public void A_burst_of_frames_waits_on_the_wire_and_not_in_the_mailbox()
+    {
+        const int Calls = 2_000;
+        var host = new ScriptedHost(World, Network, AddHosts(1)[0]);
+        var (session, queued, read) = (SessionOf(Via, host), 0, 0);
+        World.On<SessionMessages.CallRead>((_, _) => (queued, read)
+            = (Math.Max(queued, ((ActorRefWithCell)session).Underlying.NumberOfMessages), read + 1));
+
+        host.Spawn(async () => await new FrameStream(await host.GreetAsync(Via)).WriteAsync(
+            [.. Enumerable.Repeat(HostMessages.ToFrame(Assignment) with { Id = 1 }, Calls)], default));
+        Run(5);
+
+        Assert.Equal(Calls, read);
+        Assert.InRange(queued, 1, 64);
+    }
+
+    [Fact]
+    public void Two_machines_that_greet_at_once_with_one_key_are_not_both_admitted()
+    {
+        var (host, admitted) = (new ScriptedHost(World, Network, AddHosts(1)[0]), new List<bool>());
+        Run(HostLimits.SilenceMax.TotalSeconds + 3);
+
+        for (var count = 0; count < 2; count++)
+            host.Spawn(ConnectAsync);
+        Run(3);
+
+        Assert.Equal([false, true], admitted.Order());
+        Assert.Contains("another machine runs with the key of h1", IssuesAt(Via), StringComparison.Ordinal);
+
+        async Task ConnectAsync()
+        {
+            var refusal = await Record.ExceptionAsync(() => host.ConnectAsync(Via));
+            admitted.Add(refusal is null);
+        }
     }
 
     [Fact]
@@ -122,11 +162,11 @@ public sealed class HostSessionTests : HostTest
             host.Await(() => host.Open[^1].OpenAsync(HostStream.Content, default));
         Run(1);
         Assert.Equal(HostLimits.ConnectionsMax, host.Open.Count);
-        Assert.Equal(HostLimits.ContentStreamsMax, session.Quota.OpenStreams);
+        Assert.Equal(HostLimits.ContentStreamsMax, OpenStreams(session));
 
         Run(65);
 
-        Assert.Equal((1, 0), (host.Open.Count, session.Quota.OpenStreams));
+        Assert.Equal((1, 0), (host.Open.Count, OpenStreams(session)));
         Assert.Equal(TableOutcome.Succeeded, host.Await(() => client.CallAsync(Assignment, default)).Outcome);
     }
 
@@ -264,6 +304,13 @@ public sealed class HostSessionTests : HostTest
         Assert.Equal(data, output.ToArray());
     }
 
+    static T StateOf<T>(IActorRef session, string name) => Assert.IsType<T>(Assert.IsType<HostSessionActor>(
+        CellAccess.ActorOf((ActorCell)((ActorRefWithCell)session).Underlying)).Inspect()[name]);
+
+    static int RunningCalls(IActorRef session) => StateOf<int>(session, "running calls");
+
+    static int OpenStreams(IActorRef session) => StateOf<int>(session, "open streams");
+
     (ScriptedHost Host, DeployedApp Own) TakeOver(AppProcess process)
     {
         AddHosts(1);
@@ -273,7 +320,7 @@ public sealed class HostSessionTests : HostTest
         return (new(World, Network, original), AppCalls.ReadApp(Call(AppCalls.Get(Own))));
     }
 
-    HostSession SessionOf(SimNode member, ScriptedHost host) => Assert.IsType<HostSessionFound>(
+    IActorRef SessionOf(SimNode member, ScriptedHost host) => Assert.IsType<HostSessionFound>(
         Await(() => Cluster.FilesAsync(member, new FindHostSession(host.Identity.PublicKey)))).Session!;
 
     string Leader() => $"{Assert.IsType<LocalTable>(Await(() => Cluster.FilesAsync(Via, new GetLocalTable()))).Leader}";
