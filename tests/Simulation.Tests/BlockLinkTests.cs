@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -104,6 +105,26 @@ public sealed class BlockLinkTests : IDisposable
         _world.Run(Second / 10);
 
         Assert.All(_counts, static counts => Assert.Equal(0, counts.Open));
+    }
+
+    [Fact]
+    public void A_session_that_ends_during_an_offer_leaves_no_dead_letter()
+    {
+        Start();
+        var (system, dead) = (_world.Nodes[0].System!, new List<object>());
+        _world.Net.Partition([_world.Nodes[0]], [_world.Nodes[1]]);
+
+        Assert.False(_world.Await(async () =>
+        {
+            system.EventStream.Subscribe(system.ActorOf(NodeProps.Of(() => new Collector(dead))), typeof(DeadLetter));
+            var stored = StoreAsync(0, bytes: 100, 5 * Second);
+            await system.Delay(Second);
+            system.Stop(_nets[0]);
+            return await stored;
+        }, 2 * Second));
+        _world.Run(Second);
+
+        Assert.Empty(dead.OfType<RequestFailed>());
     }
 
     [Fact]
@@ -221,6 +242,11 @@ public sealed class BlockLinkTests : IDisposable
             return false;
         Assert.Equal(Hashes.Sha256(put.ToArray()).ToArray(), response.Payload.ToArray());
         return true;
+    }
+
+    sealed class Collector : ReceiveActor
+    {
+        public Collector(List<object> dead) => Receive<DeadLetter>(letter => dead.Add(letter.Message));
     }
 
     sealed class Hasher : ReceiveActor
