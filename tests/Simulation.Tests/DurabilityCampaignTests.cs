@@ -8,7 +8,7 @@ public sealed class DurabilityCampaignTests
     static readonly string[] Incidents =
     [
         "crashes", "partitions", "wiped-disks", "restored-disks", "damaged-blocks", "wrong-clocks", "member-changes",
-        "old-backups", "power-losses", "lagging-members", "long-links", "broken-block-links",
+        "old-backups", "power-losses", "lagging-members", "long-links", "broken-block-links", "damaged-indexes",
     ];
 
     readonly SimCatalog _catalog = new();
@@ -32,6 +32,7 @@ public sealed class DurabilityCampaignTests
     [Theory]
     [InlineData("restored-disks", 3, "disk-restored")]
     [InlineData("damaged-blocks", 1, "block-damaged")]
+    [InlineData("damaged-indexes", 1, "index-rebuilt")]
     [InlineData("wrong-clocks", 3, "clock-ahead")]
     [InlineData("member-changes", 10, "member-left")]
     [InlineData("lagging-members", 1, "read-forwarded")]
@@ -46,6 +47,10 @@ public sealed class DurabilityCampaignTests
         Assert.True(result.Failure is null, result.Failure?.Report);
         Assert.All(hits.Split(' '), hit => Assert.Contains(hit, result.Hits));
     }
+
+    [Fact]
+    public void The_campaign_has_every_incident()
+        => Assert.Empty(Incidents.Except(Shipped.Workload.Select(static workload => workload.Kind)));
 
     [Fact]
     public void The_loss_of_every_copy_is_reported_with_the_history_of_the_object()

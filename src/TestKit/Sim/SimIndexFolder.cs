@@ -27,6 +27,9 @@ sealed class SimIndexFolder(World world, SimDisk disk) : IIndexFolder
         }
     }
 
+    /// <summary>Makes a closed file unreadable, so that its owner must rebuild it.</summary>
+    public void Damage(IndexName name) => _files[name] = (new Content(Header: null, []), null);
+
     /// <returns>Puts the current files on the wiped disk.</returns>
     public Action<SimNode> Backup()
     {
@@ -34,7 +37,7 @@ sealed class SimIndexFolder(World world, SimDisk disk) : IIndexFolder
         return node => files.ForEach(file => node.Indexes._files[file.Key] = file.Value);
     }
 
-    sealed record Content(byte[] Header, ImmutableDictionary<string, ImmutableSortedSet<BufferedRow>> Tables);
+    sealed record Content(byte[]? Header, ImmutableDictionary<string, ImmutableSortedSet<BufferedRow>> Tables);
 
     sealed class OpenFile(World world, SimDisk disk, SimIndexFolder folder, IndexName name) : IIndexFile
     {

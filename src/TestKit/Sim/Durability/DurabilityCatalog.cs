@@ -63,6 +63,7 @@ static class DurabilityCatalog
         ("wiped-disks", Incident(incidents => incidents.WipeAsync())),
         ("restored-disks", Incident(incidents => incidents.RestoreAsync())),
         ("damaged-blocks", Incident(incidents => incidents.DamageAsync())),
+        ("damaged-indexes", Incident(incidents => incidents.DamageIndexesAsync())),
         ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
         ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
         ("key-rotations", (run, settings) => IncidentsOf(run).Add(settings, _ => Keys(run).RotateAsync())),

@@ -208,6 +208,23 @@ sealed class Incidents(Cluster cluster)
         return Task.CompletedTask;
     }
 
+    /// <summary>A node restarts with some or all of its index files unreadable. No other incident makes it discard
+    /// one: a backup has the indexes that match its journal, and a wiped disk has none.</summary>
+    public async Task DamageIndexesAsync()
+    {
+        var node = _random.Pick(cluster.Nodes);
+        await DuringWriteAsync(node);
+        Kill(node);
+        var files = _random.Shuffle(node.Indexes.List());
+        foreach (var name in files.Where((_, at) => at == 0 || _random.Chance(0.5)))
+        {
+            cluster.RecordFault($"damage the index {name.Owner} {name.Number} of {node}");
+            node.Indexes.Damage(name);
+        }
+        await WaitAsync(0, 5);
+        Start(node);
+    }
+
     public async Task WrongClockAsync()
     {
         var (node, days) = (_random.Pick(cluster.Nodes), _random.Pick([-400, -40, -2, 2, 40, 40, 400]));
