@@ -1,4 +1,4 @@
-namespace QuilActors.Actors.Systems;
+namespace QuilActors.Actors;
 
 /// <summary>Fault injection: lets a simulation force rare outcomes. In production no fault is ever injected.</summary>
 interface IFaultPoints

@@ -1,4 +1,4 @@
-namespace QuilActors.Actors.Systems;
+namespace QuilActors.Actors;
 
 /// <summary>A thread-safe source of randomness for choices and jitter, never for keys.</summary>
 public interface IRandomSource

@@ -4,7 +4,7 @@ using QuilActors.Client.Endpoints;
 using QuilActors.Client.Linq;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client;
 

@@ -5,13 +5,11 @@ using QuilActors.Actors.Audit;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Keys;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Keys;
 
-namespace QuilActors.Gateways.Services;
+namespace QuilActors.Gateways;
 
 /// <summary>The gateways' client for the services. Thread-safe.</summary>
 /// <param name="ask">Sends a call to the service table.</param>
@@ -23,8 +21,8 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
 
     const int SignersMax = 4_096;
 
-    readonly ConcurrentDictionary<string, (long Asked, Signer? Signer)> _signers = new(StringComparer.Ordinal);
-    readonly KeyShelf _keyPairCache = new();
+    readonly ConcurrentDictionary<string, (long Asked, AccessKeyOwner? Signer)> _signers = new(StringComparer.Ordinal);
+    readonly KeyPairCache _keyPairCache = new();
     bool _saltsKeys;
 
     internal Account Account => account;
@@ -44,7 +42,7 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
     /// </summary>
     internal Task<Answer> AskAsync(Call call, CancellationToken cancel) => ask(call, cancel);
 
-    internal static Call CallOf(Signer signer, string service, string action, byte[] input)
+    internal static Call CallOf(AccessKeyOwner signer, string service, string action, byte[] input)
         => new(service, action, signer.User, "", input)
         {
             UserSerial = signer.Serial,
@@ -54,7 +52,7 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
     /// <summary>Runs a call and returns the response JSON.</summary>
     /// <exception cref="Refusal">The call failed.</exception>
     internal async Task<byte[]> RunAsync(
-        Signer signer, string service, string action, string origin, byte[] input, CancellationToken cancel)
+        AccessKeyOwner signer, string service, string action, string origin, byte[] input, CancellationToken cancel)
     {
         if (!Input.IsName(action, 64, ""))
             throw Refusal.UnknownAction(action);
@@ -81,7 +79,7 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
     /// <param name="caller">Replaces the signer's name in the record.</param>
     /// <exception cref="Refusal">The call failed.</exception>
     internal async Task<byte[]> RunKeyStepAsync(
-        Signer signer, string action, byte[] input, CancellationToken cancel, string? caller = null)
+        AccessKeyOwner signer, string action, byte[] input, CancellationToken cancel, string? caller = null)
     {
         try
         {
@@ -103,16 +101,17 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
 
     /// <summary>The owner of an access key; null if the key is unknown, inactive or expired.</summary>
     /// <exception cref="Refusal">The service table is unavailable.</exception>
-    internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel, bool isInSandbox = false)
+    internal async ValueTask<AccessKeyOwner?> FindAsync(
+        string accessKeyId, CancellationToken cancel, bool isInSandbox = false)
     {
         if (!isInSandbox && AppKeyId.IsSuperseded(account, accessKeyId))
             return null;
         if (_signers.TryGetValue(accessKeyId, out var known) && time.GetElapsedTime(known.Asked) < SignerKept)
             return time.GetElapsedTime(known.Asked) >= known.Signer?.Lifetime ? null : known.Signer;
-        if (Signer.Question(account, accessKeyId) is not { } question)
+        if (AccessKeyOwner.Question(account, accessKeyId) is not { } question)
             return null;
         var asked = time.GetTimestamp();
-        var signer = Signer.Of(await ask(question, cancel));
+        var signer = AccessKeyOwner.Of(await ask(question, cancel));
         if (_signers.Count >= SignersMax)
             _signers.Clear();
         _signers[accessKeyId] = (asked, signer);
@@ -138,7 +137,7 @@ sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Acc
         return Math.Max(ChainLevel.Floor, (int)answer.Open()["Level"]!);
     }
 
-    async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)
+    async Task<Answer> UseKeysAsync(Call call, AccessKeyOwner signer, CancellationToken cancel)
     {
         if (call.Input.Length > KeyWork.InputBytesMax)
             throw Input.Wrong("the request", $"at most {KeyWork.InputBytesMax} bytes");

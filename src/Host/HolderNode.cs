@@ -83,14 +83,14 @@ static class HolderNode
             Sale = accounts is null ? null : SaleSetup.Of(settings, accounts, Addresses),
         };
         await using var ledger = ports.Sale is { Market: var market }
-            ? new LedgerHost(settings, market, transport.LocalAddresses, log) : null;
+            ? new ValidatorLedger(settings, market, transport.LocalAddresses, log) : null;
         var system = NodeSystem.CreateWithoutJournal("quil", SystemSettings.OfHolder(settings));
         try
         {
             system.LogTo(new NodeLog(log));
             if (store.Recorded is null)
                 system.Log.Warning("cannot write {0}, so a start on the wrong disk may go unnoticed", store.MarkerFile);
-            var (worker, noCores) = await WorkerHost.TryCreateAsync(settings, Warn, stop);
+            var (worker, noCores) = await WorkerRuntime.TryCreateAsync(settings, Warn, stop);
             await using var stopsWorker = worker;
             if (noCores is not null)
                 Warn(noCores);

@@ -1,9 +1,10 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Host;
 
@@ -26,12 +27,12 @@ static class LocalGraphs
         IQuadSource source, string text, string? baseIri, Func<IReadOnlyList<RdfFormat>, RdfFormat> choose,
         TextWriter output) => Run(() =>
         {
-            var query = new Query(text, Request(baseIri));
+            var query = new ParsedQuery(text, Request(baseIri));
             query.Write(source, choose(query.Formats), output);
         });
 
     public static Task ExplainAsync(IQuadSource source, string text, string? baseIri, bool analyze, TextWriter output)
-        => Run(() => new Query(text, Request(baseIri)).Explain(source, analyze, output));
+        => Run(() => new ParsedQuery(text, Request(baseIri)).Explain(source, analyze, output));
 
     /// <returns>The updated graphs.</returns>
     public static Task<IQuadSource> UpdateAsync(IQuadSource source, string text, string? baseIri)

@@ -5,11 +5,10 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Comms;
-using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Keys;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
@@ -30,10 +29,10 @@ using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Lsm;
 using QuilActors.Storage.Pieces;
 using QuilActors.Storage.Placement;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host;
 
@@ -175,7 +174,7 @@ sealed class Node : IAsyncDisposable
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? (IBlobStore)disk,
             Indexes = DataFolder.OpenIndexes(settings.Node.Data, storageKey),
-            Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
+            Shelves = LsmFolder.In(settings.Node.Data, storageKey),
             StateMarker = marker,
             Leases = leases,
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
@@ -214,7 +213,7 @@ sealed class Node : IAsyncDisposable
             Feed = feed,
             Net = Net(settings.P2p),
             Topics = settings.Gossip,
-            Admin = new Actors.Admin.AdminSettings
+            Admin = new Actors.Ports.AdminSettings
             {
                 Identity = identity,
                 Version = Version(),
@@ -229,7 +228,7 @@ sealed class Node : IAsyncDisposable
         };
         var moved = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         NodeActors? actors = null;
-        var host = NodeHost.Build(store.Actors, SystemSettings.Of(settings), system =>
+        var host = NodeLifetime.Build(store.Actors, SystemSettings.Of(settings), system =>
         {
             _system = system.Inspected();
             system.LogTo(new LogFeed(output, feed));

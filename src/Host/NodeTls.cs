@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using QuilActors.Gateways;
 using QuilActors.Gateways.Certificates;
-using QuilActors.Gateways.Services;
 using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Admin;

@@ -10,8 +10,8 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Host;
 
@@ -22,7 +22,7 @@ sealed class StoppedJournal : IJournalAccess
 
     readonly Stack<Func<ValueTask>> _cleanups;
     readonly ActorSystem _system;
-    readonly JournalDesk _journalAdmin;
+    readonly JournalAdmin _journalAdmin;
     readonly JournalDatabase? _database;
 
     /// <summary>Address of the node; null where only a file was named.</summary>
@@ -34,7 +34,7 @@ sealed class StoppedJournal : IJournalAccess
         _system = NodeSystem.Create("journal", stores);
         ends.Push(() => new ValueTask(_system.Terminate()));
         NodeSupervisor.RegisterCodecs(_system);
-        _journalAdmin = JournalDesk.Of(_system)!;
+        _journalAdmin = JournalAdmin.Of(_system)!;
     }
 
     /// <param name="file">Made when it is not there, e.g. <c>~/.quil/n1/data/journal.db</c>.</param>
@@ -110,16 +110,16 @@ sealed class StoppedJournal : IJournalAccess
         : null;
 
     public Task<JournalView> ListAsync(string after, CancellationToken cancel)
-        => _journalAdmin.ListAsync(after, JournalDesk.PageMax);
+        => _journalAdmin.ListAsync(after, JournalAdmin.PageMax);
 
     public Task<JournalPageView?> EventsAsync(string id, long from, long to, CancellationToken cancel)
-        => _journalAdmin.EventsAsync(id, from, to, JournalDesk.PageMax);
+        => _journalAdmin.EventsAsync(id, from, to, JournalAdmin.PageMax);
 
     public IAsyncEnumerable<JournalCheckView> CheckAsync(CancellationToken cancel) => _journalAdmin.CheckAsync();
 
     /// <summary>Node names are not available offline.</summary>
     public IAsyncEnumerable<FrameAccountView> ExplainAsync(AccountQuery query, CancellationToken cancel)
-        => EarningsDesk.Of(_system)!.ExplainAsync(query, static _ => "", [], cancel);
+        => EarningsAuditor.Of(_system)!.ExplainAsync(query, static _ => "", [], cancel);
 
     public Task<IReadOnlyList<EarningEntryView>> HistoryAsync(string since, CancellationToken cancel)
         => !Since.TryParse(since, out var span)
@@ -127,7 +127,7 @@ sealed class StoppedJournal : IJournalAccess
             : _owner is not { } owner
             ? throw new SetupException(
                 "a journal file does not identify its node", "leave --file out and name the node with --node")
-            : EarningsDesk.Of(_system)!.HistoryAsync(owner, span, cancel);
+            : EarningsAuditor.Of(_system)!.HistoryAsync(owner, span, cancel);
 
     public IAsyncEnumerable<JournalRecord> ExportAsync(string? id, CancellationToken cancel)
         => new JournalExport(_system, _journalAdmin).RunAsync(id);

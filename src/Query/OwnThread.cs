@@ -1,6 +1,6 @@
-using QuilActors.Storage.Ports;
+using QuilActors.Query.Ports;
 
-namespace QuilActors.Storage.Graphs;
+namespace QuilActors.Query;
 
 /// <summary>Runs long work on a dedicated thread, so that it does not starve actors of pool threads. Work waits for
 /// other work only if the process is at its limit of threads.</summary>

@@ -44,20 +44,14 @@ public sealed partial class TidyTests(ITestOutputHelper output)
                 where PartialType.IsMatch(file.Text) && !GeneratorUse.IsMatch(file.Text)
                 select $"{file.Path} declares a partial type without a source generator");
 
-    /// <summary>A file is in the namespace of its folder or of a folder above it. <c>OtherNamespaces.txt</c> lists
-    /// the exceptions, and may only shrink.</summary>
+    /// <summary>A file is in the namespace of its folder or of a folder above it.</summary>
     [Fact]
     public void Namespaces_follow_folders()
-    {
-        var exceptions = File.ReadAllLines(
-            Path.Combine(Repository.Root, "tests/Architecture.Tests/OtherNamespaces.txt"));
-        None(from file in Repository.CSharp
-             let match = Repository.NamespaceLine.Match(file.Text)
-             where match.Success && ExpectedNamespace(file.Path) is { } expected
-                 && !$"{expected}.".StartsWith($"{match.Groups[1].Value}.", StringComparison.Ordinal)
-                 && !exceptions.Contains(file.Path)
-             select $"{file.Path} is in namespace {match.Groups[1].Value}, not {ExpectedNamespace(file.Path)}");
-    }
+        => None(from file in Repository.CSharp
+                let match = Repository.NamespaceLine.Match(file.Text)
+                where match.Success && ExpectedNamespace(file.Path) is { } expected
+                    && !$"{expected}.".StartsWith($"{match.Groups[1].Value}.", StringComparison.Ordinal)
+                select $"{file.Path} is in namespace {match.Groups[1].Value}, not {ExpectedNamespace(file.Path)}");
 
     [Fact]
     public void Every_project_has_a_readme_of_at_most_60_lines()
@@ -101,7 +95,6 @@ public sealed partial class TidyTests(ITestOutputHelper output)
         var folders = path.Split('/')[..^1];
         return folders switch
         {
-            ["src", "Query", ..] => "QuilActors.Storage." + string.Join('.', folders[2..]),
             ["src", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["tests", "Shared"] => "QuilActors.Tests.Shared",
             ["tests", ..] => "QuilActors." + string.Join('.', folders[1..]),

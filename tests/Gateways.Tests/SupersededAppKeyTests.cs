@@ -1,9 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.Http;
-using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.TestKit;
 
@@ -15,7 +13,7 @@ public sealed class SupersededAppKeyTests
     public async Task After_a_rotation_even_a_cached_key_works_only_from_a_sandbox()
     {
         var account = new Account(default, SampleKeys.First.Newest);
-        var found = Answer.Of(Signer.Write(new Principal("app-shop", "id", 1), "secret"));
+        var found = Answer.Of(AccessKeyOwner.Write(new Principal("app-shop", "id", 1), "secret"));
         var client = new ServicesClient((_, _) => Task.FromResult(found), account, TimeProvider.System);
         var old = new AppKeyId(1, 1).Encode(account);
         Assert.NotNull(await client.FindAsync(old, default));
@@ -32,16 +30,16 @@ public sealed class SupersededAppKeyTests
     {
         var client = new ServicesClient((_, _) => Task.FromResult(Answer.Of([])), new(default, new byte[32]),
             TimeProvider.System);
-        var found = Signer.Write(new Principal("app-shop", "id", 1), "secret");
+        var found = AccessKeyOwner.Write(new Principal("app-shop", "id", 1), "secret");
         await RunAsync("AssumeRole");
 
-        found[nameof(Signer.IsOfHost)] = true;
+        found[nameof(AccessKeyOwner.IsOfHost)] = true;
 
         await RunAsync("GetCallerIdentity");
         Assert.Equal(Refusal.Denied, (await Assert.ThrowsAsync<Refusal>(() => RunAsync("AssumeRole"))).Code);
 
         Task RunAsync(string action)
-            => client.RunAsync(Signer.Read(found).From("", null, null), "sts", action, "", [], default);
+            => client.RunAsync(AccessKeyOwner.Read(found).From("", null, null), "sts", action, "", [], default);
     }
 
     [Fact]

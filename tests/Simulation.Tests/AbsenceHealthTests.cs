@@ -1,6 +1,6 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Admin;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;

@@ -1,3 +1,4 @@
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;

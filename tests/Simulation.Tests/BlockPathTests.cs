@@ -1,7 +1,8 @@
 using Akka.Actor;
 using QuilActors.Actors;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Transport;
 using QuilActors.TestKit.Sim;

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Comms.Chat;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Chat;

@@ -1,4 +1,5 @@
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Simulation.Tests;
 

@@ -1,4 +1,5 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;

@@ -71,7 +71,7 @@ static class Gossip
             var others = _context.World.Nodes.Count;
             for (var i = 0; i < 2; i++)
             {
-                var to = (int)(NodeChance.Of(Context.System).Random.Next() % (ulong)others);
+                var to = (int)(NodeRandomness.Of(Context.System).Random.Next() % (ulong)others);
                 if (to != _context.Node.Index)
                     _context.Send(_context.World.Nodes[to], bytes);
             }

@@ -1,9 +1,10 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Ports;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 

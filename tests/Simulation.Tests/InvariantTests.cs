@@ -189,7 +189,7 @@ public sealed class InvariantTests : IDisposable
         for (var i = 0; i < ConsensusLimits.OrphansMax + 500; i++)
         {
             var header = Head.Header with { ParentSelector = Other, TimestampMs = i, VdfOutput = new byte[2] };
-            reel.Tell(new JudgeFrame(Head.Frame with { Header = header }, null));
+            reel.Tell(new ValidateFrame(Head.Frame with { Header = header }, null));
             if (i % 100 == 0)
                 _world.Run(TimeSpan.Zero);
         }

@@ -1,6 +1,5 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.TestKit.Sim;

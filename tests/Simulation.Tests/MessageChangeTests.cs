@@ -3,6 +3,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;

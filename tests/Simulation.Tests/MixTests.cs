@@ -1,6 +1,8 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Mix;
 using QuilActors.TestKit.Sim;

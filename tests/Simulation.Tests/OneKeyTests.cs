@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.TestKit.Sim;

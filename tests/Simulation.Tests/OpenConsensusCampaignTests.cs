@@ -1,4 +1,5 @@
 using QuilActors.Hocon;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.OpenChain;
 using QuilActors.TestKit.Sim.Scenarios;
 using QuilActors.Tests.Shared;

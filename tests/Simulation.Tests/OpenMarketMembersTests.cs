@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
@@ -18,7 +18,7 @@ public sealed class OpenMarketMembersTests : IDisposable
 
     readonly World _world = World.Create(1);
     readonly HouseNetwork _network;
-    readonly HashSet<MemberWish> _included = [];
+    readonly HashSet<MemberRequestKind> _included = [];
 
     public OpenMarketMembersTests()
     {
@@ -45,22 +45,22 @@ public sealed class OpenMarketMembersTests : IDisposable
     [Fact]
     public void An_invitation_admits_nobody_until_an_operator_does()
     {
-        Tell(2, new SetAim(MemberAim.Member));
-        Assert.False(IsIncluded(MemberWish.Admit));
+        Tell(2, new SetDesiredMembership(DesiredMembership.Member));
+        Assert.False(IsIncluded(MemberRequestKind.Admit));
         Tell(0, new AdmitMember(_network.Identities[2].PublicKey));
-        Assert.True(IsIncluded(MemberWish.Admit));
+        Assert.True(IsIncluded(MemberRequestKind.Admit));
     }
 
     [Fact]
     public void A_vote_for_a_level_waits_for_the_other_operator()
     {
         Tell(0, new VoteForLevel(NextLevel));
-        Assert.False(IsIncluded(MemberWish.Level));
+        Assert.False(IsIncluded(MemberRequestKind.Level));
         Tell(1, new VoteForLevel(NextLevel));
-        Assert.True(IsIncluded(MemberWish.Level));
+        Assert.True(IsIncluded(MemberRequestKind.Level));
     }
 
-    bool IsIncluded(MemberWish wish) => _world.RunUntil(() => _included.Contains(wish), Patience);
+    bool IsIncluded(MemberRequestKind wish) => _world.RunUntil(() => _included.Contains(wish), Patience);
 
     void Tell(int node, object message) => _world.At(
         _world.Now, () => ((HouseView)_world.Nodes[node].View!).Actors.Consensus.Tell(message, ActorRefs.NoSender));

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
@@ -127,8 +127,11 @@ public sealed class OwnerTests
             new() { ["RoleArn"] = $"{role["Role"]!["Arn"]}", ["RoleSessionName"] = "s1" })["Credentials"]!;
     }
 
-    static bool Works(RecoveryWorld sim, JsonNode session) => $"{session["SecretAccessKey"]}"
-        == $"{sim.Serve(Call.Inner, Signer.Find, new() { ["AccessKeyId"] = $"{session["AccessKeyId"]}" })["Secret"]}";
+    static bool Works(RecoveryWorld sim, JsonNode session)
+    {
+        var owner = sim.Serve(Call.Inner, AccessKeyOwner.Find, new() { ["AccessKeyId"] = $"{session["AccessKeyId"]}" });
+        return $"{session["SecretAccessKey"]}" == $"{owner["Secret"]}";
+    }
 
     static void AddUser(RecoveryWorld sim, string name)
     {

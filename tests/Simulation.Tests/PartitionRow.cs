@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
@@ -142,8 +142,9 @@ sealed record PartitionRow(int[] Sides, double Loss = 0, int Liars = 0, CutFault
             case CutFault.JoinAndLeave:
                 world.At(at, () =>
                 {
-                    ChainOf(world.Nodes[^1]).Tell(new SetAim(MemberAim.Member), ActorRefs.NoSender);
-                    ChainOf(victim).Tell(new SetAim(MemberAim.Out), ActorRefs.NoSender);
+                    ChainOf(world.Nodes[^1])
+                        .Tell(new SetDesiredMembership(DesiredMembership.Member), ActorRefs.NoSender);
+                    ChainOf(victim).Tell(new SetDesiredMembership(DesiredMembership.Out), ActorRefs.NoSender);
                 });
                 break;
             default:

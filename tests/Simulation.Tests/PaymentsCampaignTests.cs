@@ -1,6 +1,7 @@
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Orders;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.Scenarios;
 using QuilActors.Tests.Shared;

@@ -1,5 +1,5 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;

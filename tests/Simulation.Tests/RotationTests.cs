@@ -4,15 +4,15 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 using QuilActors.Simulation.Tests.Apps;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
 using QuilActors.Tests.Shared;
@@ -104,10 +104,11 @@ public sealed class RotationTests
         sim.Put("after", "new");
         var node = sim.World.AddNode(sim.Member.Build);
         sim.Run(10);
-        Ask<MemberStanding>(sim, node, actors => actors.Consensus, new SetAim(MemberAim.Member));
+        Ask<MembershipStatus>(
+            sim, node, actors => actors.Consensus, new SetDesiredMembership(DesiredMembership.Member));
 
         sim.Run(60);
-        var waiting = Ask<MemberStanding>(sim, node, actors => actors.Consensus, GetMembers.Instance);
+        var waiting = Ask<MembershipStatus>(sim, node, actors => actors.Consensus, GetMembers.Instance);
         Assert.Null(waiting.State);
         Assert.Contains($"quil shard admit {KeyOf(sim, node)}", waiting.WaitsFor, StringComparison.Ordinal);
 
@@ -149,7 +150,7 @@ public sealed class RotationTests
         Assert.True(HasReached(), $"{node} did not become {state}");
         sim.Run(5);
 
-        bool HasReached() => Ask<MemberStanding>(sim, sim.Member, actors => actors.Consensus, GetMembers.Instance)
+        bool HasReached() => Ask<MembershipStatus>(sim, sim.Member, actors => actors.Consensus, GetMembers.Instance)
             .KeysOf(one => one == state).Contains(KeyOf(sim, node));
     }
 

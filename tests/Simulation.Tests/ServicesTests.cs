@@ -2,15 +2,12 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Services;
-using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.Tests.Shared;
@@ -95,9 +92,11 @@ public sealed class ServicesTests
         HouseNetwork.Build(world, 4, HouseSettings.Devnet with { HasServices = true, Newcomers = 1, Dials = 3 });
         Create(world);
         Send(world, "kept");
-        foreach (var (node, aim) in ((int, MemberAim)[])[(3, MemberAim.Member), (0, MemberAim.Out)])
+        foreach (var (node, aim) in ((int, DesiredMembership)[])[(3, DesiredMembership.Member),
+            (0, DesiredMembership.Out)])
         {
-            world.At(world.Now, () => ActorsOf(world.Nodes[node]).Consensus.Tell(new SetAim(aim), ActorRefs.NoSender));
+            world.At(world.Now,
+                () => ActorsOf(world.Nodes[node]).Consensus.Tell(new SetDesiredMembership(aim), ActorRefs.NoSender));
             world.Run(1.5 * Minute);
         }
         world.At(world.Now).Crash(world.Nodes[0]);

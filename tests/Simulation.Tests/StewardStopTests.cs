@@ -1,5 +1,5 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;

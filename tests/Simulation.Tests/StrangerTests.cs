@@ -5,6 +5,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;

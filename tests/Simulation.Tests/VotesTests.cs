@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;

@@ -1,10 +1,12 @@
 using System.Text;
 using Akka.Actor;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Settings;
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;

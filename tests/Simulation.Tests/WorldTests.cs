@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests;

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Transport;

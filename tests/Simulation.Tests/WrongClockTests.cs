@@ -2,19 +2,18 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Simulation.Tests;
 
@@ -140,7 +139,8 @@ public sealed class WrongClockTests : IDisposable
         for (var node = 1; node < 3; node++)
         {
             var consensus = ActorsOf(node).Consensus;
-            _world.At(_world.Now, () => consensus.Tell(new SetAim(MemberAim.Member), ActorRefs.NoSender));
+            _world.At(_world.Now,
+                () => consensus.Tell(new SetDesiredMembership(DesiredMembership.Member), ActorRefs.NoSender));
             _world.Run(1.5 * Minute);
         }
         Jump(0, 40, atStart: true);

@@ -1,6 +1,6 @@
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.TestKit.Tests;
 

@@ -12,8 +12,8 @@ using QuilActors.Host.Settings;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 using QuilActors.Shared.JournalTck;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Bench.Cluster;

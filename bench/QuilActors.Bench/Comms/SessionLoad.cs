@@ -5,12 +5,13 @@ using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Comms.Sessions;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Bench.Comms;
 
@@ -44,7 +45,7 @@ static class SessionLoad
         await using var slots = new KeySlotFile(Path.Combine(folder, KeySlotFile.Name));
         var (vault, keys) = (new Vault(slots, new byte[32], RandomNumberGenerator.GetBytes), new BenchParty().Keys);
         var system = NodeSystem.Create("bench", new EventStoresSetup(store.Database));
-        SealedActor.RegisterCodecs(system);
+        EncryptedActor.RegisterCodecs(system);
         var times = await Task.WhenAll(Enumerable.Range(0, Sessions).Select(_ =>
         {
             var done = new TaskCompletionSource<List<long>>(TaskCreationOptions.RunContinuationsAsynchronously);

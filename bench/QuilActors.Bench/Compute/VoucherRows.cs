@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;

@@ -103,7 +103,7 @@ sealed class ConsensusSuite : IBenchSuite
         void Insert(FrameNode[] nodes)
         {
             var reel = new TimeReel(past.First);
-            var judge = new FrameJudge(past.Rules, Bytes32.Zero, reel, past.Pulses);
+            var judge = new FrameValidator(past.Rules, Bytes32.Zero, reel, past.Pulses);
             foreach (var node in nodes)
             {
                 var now = frames[^1].Header.Timestamp;

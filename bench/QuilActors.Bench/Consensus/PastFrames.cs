@@ -24,7 +24,7 @@ sealed class PastFrames
         clock.Start();
         Rules = new ChainRules(genesis, new ScoreUnitReward(
             genesis.Profile.SlotMilliseconds, genesis.Profile.EmissionDifficulty));
-        Pulses = MasterLine.Empty(genesis.Profile.MasterDifficulty).With(Next());
+        Pulses = PulseWindow.Empty(genesis.Profile.MasterDifficulty).With(Next());
         First = Rules.First(Pulses);
         var (prover, frames) = (Prover(), new List<FrameNode>(count));
         for (var head = First; frames.Count < count; frames.Add(head))
@@ -60,7 +60,7 @@ sealed class PastFrames
     public IReadOnlyList<FrameNode> Frames { get; }
 
     /// <summary>All that they name.</summary>
-    public MasterLine Pulses { get; private set; }
+    public PulseWindow Pulses { get; private set; }
 
     void Pulse(Genesis genesis, int count, ChannelWriter<MasterFrame> into)
     {

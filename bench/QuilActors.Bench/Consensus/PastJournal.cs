@@ -5,8 +5,8 @@ using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Systems;
 using QuilActors.Bench.Journal;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Bench.Consensus;
 

@@ -10,7 +10,7 @@ using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Bench.Gossip;
 

@@ -1,9 +1,11 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Bench.Hypergraph;
 
@@ -86,7 +88,7 @@ sealed class HypergraphSuite : IBenchSuite
     static void Join(GraphIndex index)
     {
         using var source = index.Snapshot();
-        var query = new Query($"SELECT * {{ ?a {Knows} ?b . ?b {Knows} ?c . ?c {Named} ?n }} LIMIT {JoinRows}",
+        var query = new ParsedQuery($"SELECT * {{ ?a {Knows} ?b . ?b {Knows} ?c . ?c {Named} ?n }} LIMIT {JoinRows}",
             new SparqlRequest(new QueryBudget(new QueryLimits(), default), default, new Random(1)));
         RequireRows(query.Select(source).Count(row => Array.TrueForAll(row, term => term!.Text.Length > 0)));
     }

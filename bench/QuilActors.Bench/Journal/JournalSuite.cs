@@ -1,6 +1,6 @@
-using QuilActors.Storage.Events;
-using QuilActors.Storage.Journal;
 using QuilActors.Shared.JournalTck;
+using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Bench.Journal;
 

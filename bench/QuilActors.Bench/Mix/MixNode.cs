@@ -2,16 +2,17 @@ using System.Security.Cryptography;
 using System.Threading.Channels;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Host.Net;
 using QuilActors.Protocols.Comms.Mix;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Bench.Mix;
 
@@ -25,7 +26,7 @@ sealed class MixNode : IAsyncDisposable
     readonly Channel<object> _facts = Channel.CreateUnbounded<object>();
     readonly TcpTransport _transport;
 
-    public MixNode(NodeIdentity identity, MemberStanding members, MixRules rules)
+    public MixNode(NodeIdentity identity, MembershipStatus members, MixRules rules)
     {
         _transport = new TcpTransport(new ConnectionIdentity(
             identity.PublicKey.ToArray(), identity.Seed.ToArray(), RandomNumberGenerator.GetBytes(X25519.KeyBytes)),
@@ -52,7 +53,7 @@ sealed class MixNode : IAsyncDisposable
 
     sealed class RestOfNode : ReceiveActor
     {
-        public RestOfNode(MemberStanding members, ChannelWriter<object> facts)
+        public RestOfNode(MembershipStatus members, ChannelWriter<object> facts)
         {
             Receive<GetMembers>(_ => Sender.Tell(members));
             ReceiveAny(fact => facts.TryWrite(fact));

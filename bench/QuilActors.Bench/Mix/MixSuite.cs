@@ -2,8 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Comms.Mix;
@@ -47,7 +46,7 @@ sealed class MixSuite : IBenchSuite
         NodeIdentity[] identities = [.. Enumerable.Repeat(Ed25519.SeedBytes, Nodes)
             .Select(RandomNumberGenerator.GetBytes)
             .Select(seed => new NodeIdentity("bench", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed))))];
-        var members = MemberStanding.None with
+        var members = MembershipStatus.None with
         {
             Members = [.. identities.Select(one => new MemberFact(
                 new Member(default, one.Address, one.PublicKey, 0, 0, MemberState.Active, 0), 0, 0, 0))],

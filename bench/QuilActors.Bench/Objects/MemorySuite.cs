@@ -1,6 +1,6 @@
 using QuilActors.Bench.S3;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Bench.Objects;
 

@@ -3,8 +3,8 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using QuilActors.Crypto.Oblivious;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Bench.Oblivious;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using QuilActors.Crypto.Oblivious;
 using QuilActors.Crypto.Sodium;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 

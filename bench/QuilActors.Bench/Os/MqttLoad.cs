@@ -6,7 +6,7 @@ using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Bench.Os;
 

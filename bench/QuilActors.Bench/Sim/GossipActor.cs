@@ -20,7 +20,7 @@ sealed class GossipActor : ReceiveActor, IWithTimers
     {
         (_context, _count) = (context, count);
         _peers = [.. Enumerable.Range(0, Degree).Select(
-            _ => (int)(NodeChance.Of(Context.System).Random.Next() % (ulong)context.World.Nodes.Count))];
+            _ => (int)(NodeRandomness.Of(Context.System).Random.Next() % (ulong)context.World.Nodes.Count))];
         Receive<Tick>(_ => OnTick());
         Receive<Told>(OnTold);
     }
@@ -36,7 +36,7 @@ sealed class GossipActor : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Timers.StartPeriodicTimer(
         Tick.Instance, Tick.Instance,
-        TimeSpan.FromTicks((long)(NodeChance.Of(Context.System).Random.Next() % 10_000_000)),
+        TimeSpan.FromTicks((long)(NodeRandomness.Of(Context.System).Random.Next() % 10_000_000)),
         TimeSpan.FromSeconds(1));
 
     void OnTick()

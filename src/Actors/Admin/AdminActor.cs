@@ -2,12 +2,11 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
@@ -82,7 +81,7 @@ sealed class AdminActor : ReceiveActor, IWithTimers
             _asked.Remove(nameof(GetTopics));
             _feed.Topics = answer;
         });
-        Receive<MemberStanding>(answer =>
+        Receive<MembershipStatus>(answer =>
         {
             _asked.Remove(nameof(GetMembers));
             _isMarketOpen = answer.IsMarketOpen;

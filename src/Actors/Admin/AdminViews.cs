@@ -1,11 +1,12 @@
 using System.Globalization;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
@@ -70,7 +71,7 @@ sealed class AdminViews(AdminSettings settings)
     }
 
     /// <summary>Lists the members, followed by the applicants.</summary>
-    public MembersView MembersOf(MemberStanding standing) => new()
+    public MembersView MembersOf(MembershipStatus standing) => new()
     {
         Aim = $"{standing.Aim}",
         State = standing.State is { } state ? $"{state}" : "None",
@@ -262,15 +263,15 @@ sealed class AdminViews(AdminSettings settings)
         Modified = info.Modified,
         FileAddress = info.FileAddress,
         Blocks = info.BlockCount,
-        Metadata = info.Metadata.Where(static entry => !Protocols.Os.ObjectRules.IsNote(entry.Key)).ToDictionary(),
+        Metadata = info.Metadata.Where(static entry => !ObjectRules.IsNote(entry.Key)).ToDictionary(),
         Version = info.Version,
         IsLatest = info.Version is null ? null : info.IsLatest,
         IsDeleteMarker = info.Version is null ? null : info.IsMarker,
         LockMode = info.Retention?.Mode,
         RetainUntil = info.Retention?.Until,
-        LegalHold = info.LegalHold is { } hold ? hold == Protocols.Os.Buckets.ObjectLock.On : null,
+        LegalHold = info.LegalHold is { } hold ? hold == Protocols.Files.Objects.ObjectLock.On : null,
         Expires = info.Expiry?.At,
-        KmsKey = info.Metadata.GetValueOrDefault(Protocols.Os.ObjectKey.NamedNote)?.Split(' ')[0],
+        KmsKey = info.Metadata.GetValueOrDefault(Protocols.Files.Objects.ObjectKey.NamedNote)?.Split(' ')[0],
     };
 
     public ObjectStatView StatOf(ObjectStat stat) => new()

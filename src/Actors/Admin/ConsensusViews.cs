@@ -1,4 +1,5 @@
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Admin;

@@ -3,6 +3,7 @@ using Akka.Event;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;

@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 
-namespace QuilActors.Actors.Inspection;
+namespace QuilActors.Actors.Admin;
 
 /// <summary>Inspects a running actor system from any thread, and carries out operator commands on its actors.</summary>
 sealed class Inspector

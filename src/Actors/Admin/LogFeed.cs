@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Event;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Wire;

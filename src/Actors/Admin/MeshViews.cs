@@ -1,3 +1,4 @@
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Peers;

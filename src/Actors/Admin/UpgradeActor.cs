@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -38,7 +37,7 @@ sealed class UpgradeActor : ReceiveActor
         (_ports, _net, _consensus) = (ports, net, consensus);
         Receive<RequestReceived>(_ => Sender.Tell(new SendResponse(new[] { (byte)ports.SupportedLevel() })));
         Receive<LevelReached>(reached => Record(reached.Level));
-        Receive<MemberStanding>(standing => Record(standing.Level));
+        Receive<MembershipStatus>(standing => Record(standing.Level));
         Receive<Recorded>(OnRecorded);
         Receive<GetUpgrade>(_ => Reply(() => ViewAsync()));
         Receive<FinishUpgrade>(finish => Reply(() => FinishAsync(finish.Without)));
@@ -85,7 +84,7 @@ sealed class UpgradeActor : ReceiveActor
         var view = await ViewAsync();
         if (view.Members.Count == 0 || view.IsRising || view.Level >= view.Highest)
             return view;
-        if (await _consensus.Ask<MemberStanding>(GetMembers.Instance, AskTimeout) is { Validators.IsOpen: true })
+        if (await _consensus.Ask<MembershipStatus>(GetMembers.Instance, AskTimeout) is { Validators.IsOpen: true })
         {
             return new UpgradeRefusal("consensus is open, so the seats decide the level",
                 "run `quil market upgrade` at each founder and validator");
@@ -95,13 +94,13 @@ sealed class UpgradeActor : ReceiveActor
             return new UpgradeRefusal(fault, "`quil upgrade` lists the members", IsUnknownMember: true);
         if (UpgradeCheck.Refusal(view, _ports.Identity.Address, without) is { } refusal)
             return refusal;
-        await _consensus.Ask<MemberStanding>(new VoteForLevel(view.Highest), AskTimeout);
+        await _consensus.Ask<MembershipStatus>(new VoteForLevel(view.Highest), AskTimeout);
         return view;
     }
 
     async Task<UpgradeView> ViewAsync()
     {
-        var standing = await _consensus.Ask<MemberStanding>(GetMembers.Instance, AskTimeout);
+        var standing = await _consensus.Ask<MembershipStatus>(GetMembers.Instance, AskTimeout);
         var peers = await _net.Ask<PeerList>(new GetPeers(), AskTimeout);
         var names = new AdminViews(_ports.Admin);
         var members = await Task.WhenAll(standing.Members.Select(static fact => fact.Member)

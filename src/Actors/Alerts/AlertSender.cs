@@ -1,6 +1,6 @@
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 
 namespace QuilActors.Actors.Alerts;

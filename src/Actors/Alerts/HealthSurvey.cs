@@ -1,7 +1,7 @@
-using QuilActors.Actors.Admin;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Ports;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Alerts;
 using QuilActors.Protocols.Peers;

@@ -2,11 +2,10 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 
 namespace QuilActors.Actors.Alerts;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 
 namespace QuilActors.Actors.Apps;
 

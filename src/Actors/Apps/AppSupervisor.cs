@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
@@ -7,7 +6,7 @@ using QuilActors.Protocols.Services.Apps;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>/user/os/apps/NAME: supervises an app's triggers, jobs, actor classes and processes.</summary>
-sealed class AppSupervisor : Keeper, IInspectable
+sealed class AppSupervisor : BackoffSupervisor, IInspectable
 {
     readonly AppScope _scope;
     readonly AppRuntime _runtime;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;

@@ -1,16 +1,15 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 
 /// <summary>/user/os/apps: follows the registry with a long poll, writes the <see cref="AppDirectory"/> and supervises
 /// one child per app. While the registry is unavailable, the node serves the versions that it knows.</summary>
-sealed class AppsSupervisor : Keeper, IInspectable
+sealed class AppsSupervisor : BackoffSupervisor, IInspectable
 {
     static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;

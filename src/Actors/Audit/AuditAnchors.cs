@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Hypergraph.Replication;
@@ -70,7 +70,7 @@ sealed class AuditAnchors(ActorSystem system, ServicesSettings node)
         {
             var entries = await node.Consensus.Ask<ShardEntryList>(GetShardEntries.Instance, Deadlines.Shards);
             if (entries.Items.FirstOrDefault(one => one.Committed.Entry.ShardId == shard.ShardAddress)?.Committed
-                is { } entry && EntryDesk.VersionsOf(entry.Cut)[log.Node] >= needed)
+                is { } entry && EntryProposer.VersionsOf(entry.Cut)[log.Node] >= needed)
                 return (long)entry.Frame;
             await system.Delay(FramePoll);
         }

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Audit;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Audit;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Akka.Actor;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Audit;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;

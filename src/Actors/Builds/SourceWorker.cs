@@ -1,7 +1,7 @@
 using Akka.Event;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Actors.Builds;
 

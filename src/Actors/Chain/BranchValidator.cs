@@ -12,7 +12,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>sync/branch: fetches a branch that diverged before the oldest frame of the reel, and validates it as a
-/// <see cref="FarBranch"/>. Progress is kept between requests, because both branches grow while they are
+/// <see cref="DeepFork"/>. Progress is kept between requests, because both branches grow while they are
 /// compared.</summary>
 sealed class BranchValidator : ReceiveActor, IInspectable
 {
@@ -32,8 +32,8 @@ sealed class BranchValidator : ReceiveActor, IInspectable
 
     /// <summary>Those of the checks that the verifiers have not been given yet.</summary>
     readonly Queue<VerifyVdf> _unsent = new();
-    JudgeBranch? _asked;
-    FarBranch? _branch;
+    ValidateBranch? _asked;
+    DeepFork? _branch;
 
     /// <summary>How far validation has been rewound because the peer's frames did not continue the branch.</summary>
     RewindLevel _back;
@@ -41,15 +41,15 @@ sealed class BranchValidator : ReceiveActor, IInspectable
     /// <summary>The peer's remaining frames are too new to validate.</summary>
     bool _isLast;
 
-    public BranchValidator(ChainSettings settings, MasterLine line, IActorRef master, IActorRef anchor)
+    public BranchValidator(ChainSettings settings, PulseWindow line, IActorRef master, IActorRef anchor)
     {
         (_settings, _master, _anchor, _firstPulse) = (settings, master, anchor, line.First);
         _rules = new ChainRules(settings.Genesis, settings.Rewards, settings.Signatures);
         _vdf = VdfLink.Profile(_rules.Profile);
-        Receive<JudgeBranch>(Begin);
+        Receive<ValidateBranch>(Begin);
         Receive<AnchorRead>(anchored =>
         {
-            _branch = new FarBranch(_rules, anchored.Start ?? new ChainStart(_rules.First(line), _firstPulse, []),
+            _branch = new DeepFork(_rules, anchored.Start ?? new ChainStart(_rules.First(line), _firstPulse, []),
                 _firstPulse, settings.ReelFrames, settings.SnapshotFrames);
             Fetch();
         });
@@ -82,7 +82,7 @@ sealed class BranchValidator : ReceiveActor, IInspectable
         ["frame"] = $"{_branch?.Head.Number}",
     };
 
-    void Begin(JudgeBranch judge)
+    void Begin(ValidateBranch judge)
     {
         Drop();
         (_asked, _back, _isLast) = (judge, RewindLevel.None, false);
@@ -233,7 +233,7 @@ sealed class BranchValidator : ReceiveActor, IInspectable
 
     void End()
     {
-        Context.Parent.Tell(new BranchJudged(
+        Context.Parent.Tell(new BranchValidated(
             _asked!.Peer, _branch!.Head, _branch.Start, _branch.From, _branch.Checkpoints));
         _asked = null;
     }

@@ -3,7 +3,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Migrations;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
@@ -39,7 +39,7 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<FinalitySnapshot>("qa.finality.snapshot/1"));
             persistence.Register(new CompressedCodec<VoterTrail>("qa.voters.trail/1"));
             persistence.Register(new CompressedCodec<OpenTrail>("qa.voters.seats/1"));
-            persistence.Register(new CanonicalCodec<AimChanged>("qa.aim.changed/1"));
+            persistence.Register(new CanonicalCodec<DesiredMembershipChanged>("qa.aim.changed/1"));
             persistence.Register(new CanonicalCodec<SeatVote>("qa.level.vote/1"));
             persistence.Register(new CompressedCodec<Ledger.ScoresClosed>("qa.scores.closed/2"));
             persistence.Register(new CanonicalCodec<Ledger.ScoresUndone>("qa.scores.undone/1"));

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
@@ -70,12 +71,12 @@ sealed class ConsensusSupervisor : ReceiveActor
         Receive<GetRound>(query => Query(query, () => ChainRound.None));
         Receive<GetLight>(query => Query(query, () => new LightRead(null)));
         Receive<GetFinalProof>(query => Query(query, () => new FinalProof(null)));
-        Receive<GetMembers>(query => Route(query, () => MemberStanding.None));
-        Receive<SetAim>(query => Route(query, () => MemberStanding.None));
-        Receive<VoteForLevel>(query => Route(query, () => MemberStanding.None));
+        Receive<GetMembers>(query => Route(query, () => MembershipStatus.None));
+        Receive<SetDesiredMembership>(query => Route(query, () => MembershipStatus.None));
+        Receive<VoteForLevel>(query => Route(query, () => MembershipStatus.None));
         Receive<GetLevelStanding>(query => Route(query, () => LevelStanding.Unknown));
-        Receive<ExpelMember>(query => Route(query, () => MemberStanding.None));
-        Receive<AdmitMember>(query => Route(query, () => MemberStanding.None));
+        Receive<ExpelMember>(query => Route(query, () => MembershipStatus.None));
+        Receive<AdmitMember>(query => Route(query, () => MembershipStatus.None));
         Receive<GetShardEntries>(query => Route(query, () => new ShardEntryList(0, [])));
         Receive<SubmitRequest>(submit => Route(submit, () => new RequestRefused(
             submit.Request.RequestHash(), "the chain is starting")));
@@ -100,7 +101,7 @@ sealed class ConsensusSupervisor : ReceiveActor
         if (ended.ActorRef.Equals(_restarting))
         {
             _restarting = null;
-            _master.Tell(GetMasterLine.Instance);
+            _master.Tell(GetPulseWindow.Instance);
             return;
         }
         _stopped ??= _cause ?? $"the journal of {ended.ActorRef.Path.Name} cannot be read or written";

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Rollback;
@@ -13,7 +12,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
@@ -65,7 +64,7 @@ sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapsh
         Recover<RecoveryCompleted>(_ => NotifyReel());
         Command<ReelReady>(Begin);
         Command<FollowHead>(head => Follow(head.Change));
-        Command<TwinsFound>(twins =>
+        Command<EquivocationFound>(twins =>
         {
             _finality.On(twins.Evidence);
             PersistPending();

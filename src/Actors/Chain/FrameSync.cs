@@ -34,7 +34,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     Instant? _timer;
 
     public FrameSync(
-        ChainSettings settings, MasterLine line, IActorRef master, IActorRef reel, IActorRef chain, IActorRef work,
+        ChainSettings settings, PulseWindow line, IActorRef master, IActorRef reel, IActorRef chain, IActorRef work,
         IActorRef scores, IActorRef anchor, IActorRef finality)
     {
         _settings = settings;
@@ -94,12 +94,12 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         On<NotKept>(_ => _sync.OnOwnGone());
         On<HistoryRetained>(kept => _sync.OnKept(kept.Frame));
         On<StartSought>(_sync.OnSought);
-        On<FrameJudged>(_sync.OnJudged);
+        On<FrameValidated>(_sync.OnJudged);
         On<AllStored>(stored => _sync.OnStored(stored.Number));
         On<MastersRefused>(_sync.OnRefused);
         On<FinalityState>(votes => _sync.OnVotes(votes.Final, votes.Justified));
         On<BranchJudging>(_sync.OnJudging);
-        On<BranchJudged>(_sync.OnJudged);
+        On<BranchValidated>(_sync.OnJudged);
         On<BranchRefused>(_sync.OnRefused);
     }
 
@@ -162,7 +162,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
             case StoreFrames store:
                 _chain.Tell(new AwaitStored(Self, store.Number));
                 break;
-            case JudgeFrame or ExpectFrame:
+            case ValidateFrame or ExpectFrame:
                 _reel.Tell(effect);
                 break;
             case ImportMasters or SyncState:
@@ -171,7 +171,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
             case SeekStart:
                 _snapshotSync.Tell(effect);
                 break;
-            case JudgeBranch:
+            case ValidateBranch:
                 _branchValidator.Tell(effect);
                 break;
             case TakeBranch take:

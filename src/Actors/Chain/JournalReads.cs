@@ -3,6 +3,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Frames;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 

@@ -12,7 +12,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
@@ -38,7 +38,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     readonly PulseBuffer _parked = new(ParkedMax);
     readonly List<VerifyVdf> _open = [];
     readonly DerivationBudget _budget;
-    MasterLine _line;
+    PulseWindow _line;
 
     /// <summary>Names the provers.</summary>
     ChainState _state;
@@ -57,13 +57,13 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         _state = settings.Genesis.FirstState();
         _budget = new(ChecksPerPeer, TimeSpan.FromMilliseconds(_profile.PulseMilliseconds) / ChecksPerPeer);
         _early = new VerificationPipeline(settings.Verifiers);
-        _line = MasterLine.Empty(_profile.MasterDifficulty);
+        _line = PulseWindow.Empty(_profile.MasterDifficulty);
         _prover = Context.ActorOf(settings.Prover, "vdf");
         Recover<SnapshotOffer>(offer =>
         {
             OnOffer(offer);
             var snapshot = (MasterSnapshot)offer.Snapshot;
-            _line = MasterLine.From(snapshot.First, snapshot.Oldest);
+            _line = PulseWindow.From(snapshot.First, snapshot.Oldest);
         });
         Recover<MasterAppended>(appended => _line = _line.With(appended.Frame));
         Recover<MasterBegun>(Apply);
@@ -76,7 +76,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
         Command<VdfProgressed>(_ => { });
         Command<Candidate>(OnCandidate);
         Command<ImportMasters>(OnImport);
-        Command<GetMasterLine>(_ =>
+        Command<GetPulseWindow>(_ =>
         {
             // The chain starts anew, and knows nothing of a pause.
             if (_isPaused)
@@ -128,7 +128,7 @@ sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshot
     /// ahead.</summary>
     long EventOf(ulong pulse) => LastSequenceNr - (long)(_line.Newest.Number - pulse);
 
-    void Apply(MasterBegun begun) => _line = MasterLine.From(_line.First, begun.Pulse);
+    void Apply(MasterBegun begun) => _line = PulseWindow.From(_line.First, begun.Pulse);
 
     void Begin()
     {

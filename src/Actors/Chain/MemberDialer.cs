@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
@@ -20,14 +21,14 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
 
     readonly NodePorts _ports;
     readonly IActorRef _net;
-    MemberStanding _standing = MemberStanding.None;
+    MembershipStatus _standing = MembershipStatus.None;
     Dictionary<PeerId, PeerInfo> _peers = [];
 
     MemberDialer(NodePorts ports, IActorRef net, IActorRef consensus)
     {
         (_ports, _net) = (ports, net);
         Receive<RoundDue>(_ => consensus.Tell(GetMembers.Instance));
-        Receive<MemberStanding>(standing =>
+        Receive<MembershipStatus>(standing =>
         {
             _standing = standing;
             net.Tell(new MakeRoomFor(
@@ -64,11 +65,11 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
         if (_standing.Validators.IsOpen)
         {
             var scope = list.Advertised.Select(static own => own.Reach).DefaultIfEmpty(Reach.Everywhere).Max();
-            SeatDialer.Connect(_net, NodeChance.Of(Context.System).Random, _standing, list, new(scope, false), []);
+            SeatDialer.Connect(_net, NodeRandomness.Of(Context.System).Random, _standing, list, new(scope, false), []);
         }
         if (!IsMember(list.Self) || !(needsAll || _ports.Keys.View.LacksWitnesses))
             return;
-        var random = NodeChance.Of(Context.System).Random;
+        var random = NodeRandomness.Of(Context.System).Random;
         var guides = list.Items
             .Where(peer => peer.Silence is null && peer.Protocols.Contains(PeerProtocols.Locate.Id)).ToList();
         var missing = _standing.ActiveKeys.Where(key => key != _ports.Identity.PublicKey)

@@ -10,13 +10,13 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/members: drives this node to the membership state that its operator set, sponsors
 /// applicants, votes on the level, pools membership requests, and sends the member list and the shard layout to the
-/// shards. Journal: <see cref="AimChanged"/>.</summary>
+/// shards. Journal: <see cref="DesiredMembershipChanged"/>.</summary>
 sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPools
 {
     /// <summary>The interval, in frames, at which this node repeats a request until it is granted.</summary>
@@ -38,16 +38,16 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     readonly ChainSettings _settings;
     readonly MemberRules _rules;
     readonly string _topic;
-    readonly SortedDictionary<(Bytes32 Address, MemberWish Wish), MemberOp> _known = [];
+    readonly SortedDictionary<(Bytes32 Address, MemberRequestKind Wish), MemberOp> _known = [];
     readonly HashSet<Bytes32> _admitted = [], _expelled = [];
-    MemberAim _aim;
+    DesiredMembership _aim;
     FrameNode? _head;
     MemberState? _state;
     SetMembers? _told;
     (SetMembers Members, int Level)? _announced;
     ulong _asked;
     MembershipBarrier? _barrier;
-    (MemberAim Aim, MemberState? State, ulong Changed)? _barrierFor;
+    (DesiredMembership Aim, MemberState? State, ulong Changed)? _barrierFor;
 
     /// <summary>The rollback episode in which the aim was set. The aim of an earlier one may be outdated.</summary>
     ulong _aimEpisode;
@@ -59,15 +59,16 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     {
         (_settings, _rules) = (settings, rules);
         _topic = TopicNames.Members(settings.Genesis);
-        _aim = settings.Genesis.MemberKeys.Contains(settings.Identity.PublicKey) ? MemberAim.Member : MemberAim.Out;
-        Recover<AimChanged>(changed => (_aim, _aimEpisode) = changed);
+        _aim = settings.Genesis.MemberKeys.Contains(settings.Identity.PublicKey) ? DesiredMembership.Member
+            : DesiredMembership.Out;
+        Recover<DesiredMembershipChanged>(changed => (_aim, _aimEpisode) = changed);
         Command<ReelReady>(ready =>
         {
             _settings.Topics.Tell(new JoinTopic(_topic, Self));
             OnHead(ready.Head);
         });
         Command<FollowHead>(head => OnHead(head.Change.To));
-        Command<SetAim>(OnAim);
+        Command<SetDesiredMembership>(OnAim);
         Command<AdmitMember>(admit =>
         {
             _admitted.Add(admit.PublicKey);
@@ -97,7 +98,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     public ITimerScheduler Timers { get; set; } = null!;
 
     public void Measure(PoolGauge gauge) => gauge(
-        "wishes of members", _known.Count, RequestsMax + Enum.GetValues<MemberWish>().Length);
+        "wishes of members", _known.Count, RequestsMax + Enum.GetValues<MemberRequestKind>().Length);
 
     public override string PersistenceId => $"members/{_settings.Genesis.ShortFilter}";
 
@@ -109,7 +110,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     KeyHistory KeyHistory => _settings.Keys.Current.History;
 
-    bool NeedsOperator => _aim == MemberAim.Member && _state is null or MemberState.Left
+    bool NeedsOperator => _aim == DesiredMembership.Member && _state is null or MemberState.Left
         && (_settings.Keys.View.IsExcluded || !(KeyHistory.IsEmpty || KeyHistory.Admits(_settings.Identity.PublicKey)));
 
     bool HasData => _barrier?.Obstacle is null;
@@ -121,21 +122,21 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         ["wishes"] = $"{_known.Count}",
     };
 
-    void OnAim(SetAim set)
+    void OnAim(SetDesiredMembership set)
     {
         if (set.Aim == _aim && _aimEpisode == Rollback.Episode)
         {
             Sender.Tell(Standing());
             return;
         }
-        Persist(new AimChanged(set.Aim, Rollback.Episode), changed =>
+        Persist(new DesiredMembershipChanged(set.Aim, Rollback.Episode), changed =>
         {
             Apply(changed);
             Sender.Tell(Standing());
         });
     }
 
-    void Apply(AimChanged changed)
+    void Apply(DesiredMembershipChanged changed)
     {
         (_aim, _aimEpisode) = changed;
         RenewBarrier();
@@ -177,7 +178,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     {
         if (_aimEpisode != Rollback.Episode && _state is { } state)
         {
-            Persist(new AimChanged(OwnPlace.AimOf(state, _aim), Rollback.Episode), Apply);
+            Persist(new DesiredMembershipChanged(MembershipReconciler.AimOf(state, _aim), Rollback.Episode), Apply);
             return;
         }
         _barrier?.Poll(Context);
@@ -192,39 +193,40 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     void Vote(FrameNode head, int level, ulong frame)
     {
-        var isRepeated = _known.TryGetValue((Own, MemberWish.Level), out var last) && frame < last.Frame + RepeatFrames;
+        var isRepeated = _known.TryGetValue((Own, MemberRequestKind.Level), out var last)
+            && frame < last.Frame + RepeatFrames;
         if (!isRepeated && level <= _settings.SupportedLevel())
-            Request(head, MemberWish.Level, ChainLevel.Encode(level), frame);
+            Request(head, MemberRequestKind.Level, ChainLevel.Encode(level), frame);
     }
 
     void Ask(FrameNode head)
     {
-        var wish = HasData ? OwnPlace.Next(_aim, _state, hasData: true) : null;
+        var wish = HasData ? MembershipReconciler.Next(_aim, _state, hasData: true) : null;
         // The chain records one choice for each member, so applicants wait until the excluded members are gone.
         if (wish is null && _state == MemberState.Active && NextToExpel(head) is { } excluded)
         {
             _asked = head.Number;
-            Request(head, MemberWish.Revoke, excluded, head.Number);
+            Request(head, MemberRequestKind.Revoke, excluded, head.Number);
             return;
         }
         var subject = wish is null && _state == MemberState.Active ? Applicant(head) : null;
         if (wish is null && subject is null)
             return;
         _asked = head.Number;
-        if (wish == MemberWish.Join)
+        if (wish == MemberRequestKind.Join)
         {
             subject = Invitation.Of(
                 _settings.ClusterKey.Span, _settings.Genesis.Filter, _settings.Identity.PublicKey);
         }
-        Request(head, wish ?? MemberWish.Admit, subject ?? default, head.Number);
+        Request(head, wish ?? MemberRequestKind.Admit, subject ?? default, head.Number);
     }
 
-    void Request(FrameNode head, MemberWish wish, Bytes32 subject, ulong frame)
+    void Request(FrameNode head, MemberRequestKind wish, Bytes32 subject, ulong frame)
     {
         var op = new MemberOp(_settings.Genesis.Filter, subject, wish, frame, _settings.Identity.PublicKey, default)
             .Signed(_settings.Identity.Seed, _settings.Signatures);
         // Publish only what a frame can include, except Join: an applicant has no other way to reach its sponsors.
-        if (wish != MemberWish.Join && !_rules.IsValid(op, head))
+        if (wish != MemberRequestKind.Join && !_rules.IsValid(op, head))
             return;
         _known[(Own, op.Wish)] = op;
         _settings.Topics.Tell(new Publish(_topic, Canonical.ToArray(op)));
@@ -238,7 +240,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     /// <summary>The key of the next applicant to sponsor. All members choose the same one, so that it reaches a
     /// quorum.</summary>
     Bytes32? Applicant(FrameNode head) => Admissions.Next(Own, _known.Values
-        .Where(op => op.Wish == MemberWish.Join && op.Address != Own && MayJoin(op, StateOf(op.Address)))
+        .Where(op => op.Wish == MemberRequestKind.Join && op.Address != Own && MayJoin(op, StateOf(op.Address)))
         .Select(op => (op.PublicKey, IsInvited(op) && StateOf(op.Address) != MemberState.Kicked)), head);
 
     /// <summary>A kicked member can be readmitted only by an operator.</summary>
@@ -299,16 +301,16 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         Shards.Tell(now);
     }
 
-    MemberStanding Standing()
+    MembershipStatus Standing()
     {
         var head = _head;
         var order = head is null ? [] : head.State.Ring.LeaderOrder(head.Selector).Select(one => one.Address).ToList();
-        return new MemberStanding(_aim, _state, head?.Number ?? 0, head is null ? []
+        return new MembershipStatus(_aim, _state, head?.Number ?? 0, head is null ? []
             : [.. head.State.Ring.All.Select(member => new MemberFact(
                 member.Member, member.Since, member.Silence, order.IndexOf(member.Address)))],
-            [.. _known.Values.Where(op => op.Wish == MemberWish.Join && StateOf(op.Address)
+            [.. _known.Values.Where(op => op.Wish == MemberRequestKind.Join && StateOf(op.Address)
                 is null or MemberState.Left or MemberState.Kicked).Select(op => op.PublicKey)],
-            OwnPlace.NeedsData(_aim, _state) && !HasData)
+            MembershipReconciler.NeedsData(_aim, _state) && !HasData)
         {
             Filter = _settings.Genesis.Filter,
             IsVoter = head is not null && MemberRules.IsVoter(Own, head.State),
@@ -335,7 +337,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
 /// <summary>Membership event: this node's desired state changed.</summary>
 /// <param name="Episode">The rollback episode; not written if it is 0.</param>
-sealed record AimChanged(MemberAim Aim, ulong Episode) : ICanonical<AimChanged>
+sealed record DesiredMembershipChanged(DesiredMembership Aim, ulong Episode) : ICanonical<DesiredMembershipChanged>
 {
     public void Write(CanonicalWriter writer)
     {
@@ -344,6 +346,6 @@ sealed record AimChanged(MemberAim Aim, ulong Episode) : ICanonical<AimChanged>
             writer.U64(Episode);
     }
 
-    public static AimChanged Read(ref CanonicalReader reader)
-        => new((MemberAim)reader.U8(), reader.Remaining > 0 ? reader.U64() : 0);
+    public static DesiredMembershipChanged Read(ref CanonicalReader reader)
+        => new((DesiredMembership)reader.U8(), reader.Remaining > 0 ? reader.U64() : 0);
 }

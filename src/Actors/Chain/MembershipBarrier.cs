@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;

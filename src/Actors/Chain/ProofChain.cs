@@ -7,7 +7,7 @@ using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
@@ -33,7 +33,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     ulong _firstPulse;
 
     public ProofChain(
-        ChainSettings settings, ChainRules rules, MasterLine line, IActorRef reel, IActorRef log, IActorRef queries)
+        ChainSettings settings, ChainRules rules, PulseWindow line, IActorRef reel, IActorRef log, IActorRef queries)
     {
         _settings = settings;
         _reelActor = reel;

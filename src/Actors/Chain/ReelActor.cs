@@ -14,8 +14,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/reel: hosts the frame validator (<see cref="FrameJudge"/>) for frames from gossip, sync
-/// and this node, and executes its effects. It owns the <see cref="TimeReel"/>, which the chain rebuilds from its
+/// <summary>filter-&lt;id&gt;/reel: hosts the frame validator (<see cref="FrameValidator"/>) for frames from gossip,
+/// sync and this node, and executes its effects. It owns the <see cref="TimeReel"/>, which the chain rebuilds from its
 /// journal.</summary>
 sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
@@ -25,18 +25,18 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     readonly IActorRef _work, _requests;
     readonly VerificationPipeline _early;
     readonly Dictionary<VerifyVdf, Bytes32> _proofs = new(ReferenceEqualityComparer.Instance);
-    readonly Dictionary<Bytes32, List<(Frame Copy, Action<FrameJudged> Answer)>> _asked = [];
+    readonly Dictionary<Bytes32, List<(Frame Copy, Action<FrameValidated> Answer)>> _asked = [];
     (ReelRecovered Message, IActorRef Chain)? _recovered;
     AnchorHead? _held;
 
     /// <summary>Number of the newest final frame that this node has.</summary>
     ulong _final;
     TimeReel? _reel;
-    FrameJudge? _validator;
-    MasterLine _line;
+    FrameValidator? _validator;
+    PulseWindow _line;
     IActorRef _chain = ActorRefs.Nobody;
 
-    public ReelActor(ChainSettings settings, ChainRules rules, MasterLine line, IActorRef work)
+    public ReelActor(ChainSettings settings, ChainRules rules, PulseWindow line, IActorRef work)
     {
         _settings = settings;
         _rules = rules;
@@ -64,7 +64,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             Decide((judge, now) => judge.OnPulse(_line, now));
         });
         Receive<Candidate>(OnCandidate);
-        Receive<JudgeFrame>(judge =>
+        Receive<ValidateFrame>(judge =>
         {
             var sender = Sender;
             Validate(judge, sender.Tell);
@@ -106,7 +106,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     {
         gauge("orphans", _validator?.Orphans ?? 0, ConsensusLimits.OrphansMax);
         gauge("bytes of orphans", _validator?.OrphanBytes ?? 0, ConsensusLimits.OrphanBytesMax);
-        gauge("frames under judgement", _validator?.Count ?? 0, FrameJudge.FramesMax);
+        gauge("frames under judgement", _validator?.Count ?? 0, FrameValidator.FramesMax);
     }
 
     protected override SupervisorStrategy SupervisorStrategy()
@@ -118,7 +118,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         if (_recovered is not var (recovered, chain) || _held is null)
             return;
         _reel = recovered.Reel;
-        _validator = new FrameJudge(_rules, _settings.Identity.Address, _reel, _line);
+        _validator = new FrameValidator(_rules, _settings.Identity.Address, _reel, _line);
         _chain = chain;
         Context.Parent.Tell(new ReelReady(_reel.Head, _reel.Snapshot(), recovered.Unsent, recovered.Begun));
         ApplyFinality();
@@ -175,7 +175,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             topic.Tell(new Validated(ticket, Verdict.Reject));
         }
         else
-            Validate(new JudgeFrame(frame, candidate.From) { IsUnsolicited = true }, judged =>
+            Validate(new ValidateFrame(frame, candidate.From) { IsUnsolicited = true }, judged =>
             {
                 if (judged is { Joined: true, Verdict: Verdict.Accept } && candidate.Author.Ed25519Key() is { } key
                     && NodeIdentity.AddressOf(key) == frame.Header.Prover)
@@ -187,13 +187,13 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     static void Score(PeerId peer, WorkFinding finding)
         => Context.System.EventStream.Publish(new WorkVerified(peer, finding));
 
-    void Validate(JudgeFrame request, Action<FrameJudged> answer)
+    void Validate(ValidateFrame request, Action<FrameValidated> answer)
     {
         var frame = request.Frame;
         var key = frame.Header.HeaderHash();
         if (_validator is null)
         {
-            answer(new FrameJudged(
+            answer(new FrameValidated(
                 key, frame.Header, Verdict.Ignore, Joined: false, FrameReject.None, "the chain is recovering"));
             return;
         }
@@ -203,7 +203,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Decide((judge, now) => judge.On(request, now));
 
         // Other reasons can depend on this node's version or on its recovery file.
-        void ScoreAndAnswer(FrameJudged judged)
+        void ScoreAndAnswer(FrameValidated judged)
         {
             if (judged.Reject is FrameReject.BadSignature or FrameReject.BadVdf && request.Source is { } sender)
                 Score(sender, WorkFinding.WrongFrame);
@@ -221,7 +221,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             _early.OnVerified(verified);
     }
 
-    void Decide(Action<FrameJudge, Instant> input)
+    void Decide(Action<FrameValidator, Instant> input)
     {
         if (_validator is null)
             return;
@@ -267,10 +267,10 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             case MoveHead:
                 _chain.Tell(decision);
                 break;
-            case TwinsFound:
+            case EquivocationFound:
                 Context.Parent.Tell(decision);
                 break;
-            case FrameJudged judged:
+            case FrameValidated judged:
                 OnValidated(judged);
                 break;
             default:
@@ -278,7 +278,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
-    void OnValidated(FrameJudged judged)
+    void OnValidated(FrameValidated judged)
     {
         if (!judged.Waits && judged.BadCopy is null)
             Timers.Cancel(judged.HeaderHash);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;

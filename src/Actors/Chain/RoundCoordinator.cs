@@ -3,6 +3,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
@@ -33,7 +34,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     Children? _children;
     IActorRef? _seeds, _level, _tickets;
     HashSet<Bytes32> _members = [];
-    MasterLine? _line;
+    PulseWindow? _line;
     FinalityState? _finality;
     Instant? _timer;
     VdfProgress _progress;
@@ -84,7 +85,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     protected override void PreStart()
     {
         _round.OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
-        _master.Tell(GetMasterLine.Instance);
+        _master.Tell(GetPulseWindow.Instance);
         Context.System.EventStream.Subscribe(Self, typeof(PeerConnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerSilent));
@@ -115,7 +116,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             _children.Anchor.Tell(final);
             _children.Voters.Tell(final);
         });
-        Receive<TwinsFound>(twins => _children!.Finality.Tell(twins));
+        Receive<EquivocationFound>(twins => _children!.Finality.Tell(twins));
         Receive<FrameSeen>(seen => _children!.Finality.Tell(seen));
         Receive<SeedStepKnown>(known => _round.OnSeedStep(known.Step));
         Receive<LevelForkKnown>(known => _round.OnLevelFork(known.Fork));
@@ -276,7 +277,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         On<VdfDone>(done =>
         {
             if (_round.IsProving(done.RunId)
-                && NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.ProverFailed, 0.02))
+                && NodeRandomness.Of(Context.System).Faults.Chance(FaultPointNames.ProverFailed, 0.02))
                 _round.OnNotProved(done.RunId);
             else
                 _round.OnProved(done.RunId, done.Proof);
@@ -292,7 +293,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 _perSecond = progressed.Progress.PerSecond;
         });
         On<ProposalStored>(stored => _round.OnStored(stored.Frame));
-        Receive<FrameJudged>(_ => { });
+        Receive<FrameValidated>(_ => { });
         Receive<Published>(_ => { });
         Receive<PublishFailed>(_ => { });
     }
@@ -333,7 +334,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 }));
                 break;
             case PublishFrame(var frame):
-                _children!.Reel.Tell(new JudgeFrame(frame, null));
+                _children!.Reel.Tell(new ValidateFrame(frame, null));
                 _settings.Topics.Tell(new Publish(TopicNames.Frames(_settings.Genesis), Canonical.ToArray(frame)));
                 break;
             default:
@@ -424,7 +425,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             _round.Phase.Phase is ChainPhase.Following or ChainPhase.Leading ? _children!.Queries : null,
             query, SuccessionsRead.None));
         Receive<GetMembers>(Members);
-        On<SetAim>(ChangeMembers);
+        On<SetDesiredMembership>(ChangeMembers);
         On<VoteForLevel>(ChangeMembers);
         Receive<GetLevelStanding>(query => Route(_level, query, LevelStanding.Unknown));
         On<ExpelMember>(ChangeMembers);
@@ -441,7 +442,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Members(request);
     }
 
-    void Members(object query) => Route(_children?.Members, query, MemberStanding.None);
+    void Members(object query) => Route(_children?.Members, query, MembershipStatus.None);
 
     /// <param name="early">The answer to give before the children have started.</param>
     void Route(IActorRef? child, object query, object early)

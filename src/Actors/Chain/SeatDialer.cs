@@ -1,6 +1,6 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
@@ -21,7 +21,7 @@ static class SeatDialer
     /// <param name="known">Further addresses, for a node whose own state is outdated.</param>
     /// <param name="wantsAll">A snapshot needs the word of most seats.</param>
     public static void Connect(
-        IActorRef net, IRandomSource random, MemberStanding standing, PeerList peers, OfferAddresses rule,
+        IActorRef net, IRandomSource random, MembershipStatus standing, PeerList peers, OfferAddresses rule,
         IReadOnlyList<Multiaddr> known, bool wantsAll = false)
     {
         Validator[] needed = [.. standing.Validators.Needed];

@@ -2,7 +2,6 @@ using System.Buffers;
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
@@ -10,7 +9,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Chain;
 
@@ -103,7 +102,7 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
         if (!isIncomplete || _isAsking)
             return;
         _isAsking = true;
-        var seat = seats[(int)(NodeChance.Of(Context.System).Random.Next() % (ulong)seats.Count)];
+        var seat = seats[(int)(NodeRandomness.Of(Context.System).Random.Next() % (ulong)seats.Count)];
         _net.Tell(PeerProtocols.Trail.Request(PeerId.FromEd25519(seat.ToArray()), default, NetLimits.ResponseDeadline));
     }
 

@@ -6,6 +6,7 @@ using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms.Identities;
@@ -16,7 +17,7 @@ namespace QuilActors.Actors.Comms;
 
 /// <summary>/user/comms: supervises private messaging. Its children communicate through it, so each can restart
 /// independently. Those that use the identity restart when it changes.</summary>
-sealed class CommsSupervisor : Keeper
+sealed class CommsSupervisor : BackoffSupervisor
 {
     const string Identity = "identity", Contacts = "contacts", PreKeys = "prekeys", Post = "post";
     const string Sessions = "sessions", Groups = "groups", Chat = "chat";

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Chain;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Event stream: the head changed, durably. Published once per change, in order; also for the changes that a
 /// recovering node finds in its journal after <see cref="ChainRecovered"/>, never before.</summary>

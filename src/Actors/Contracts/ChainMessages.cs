@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Contracts;
 
 /// <summary>The master clock has stored a new pulse.</summary>
-sealed record MasterAdvanced(MasterLine Line);
+sealed record MasterAdvanced(PulseWindow Line);
 
 /// <summary>A pulse or pulses arrived far ahead of what is known.</summary>
 sealed record MasterGap(ulong Number);
@@ -94,9 +94,9 @@ sealed record ReelReady(
     FrameNode Head, IReadOnlyDictionary<Bytes32, FrameNode> Nodes, Frame? Unsent, ChainBegun? Begun);
 
 /// <summary>Asks the master clock for its current pulses. Answer: <see cref="MasterAdvanced"/>.</summary>
-sealed record GetMasterLine
+sealed record GetPulseWindow
 {
-    public static GetMasterLine Instance { get; } = new();
+    public static GetPulseWindow Instance { get; } = new();
 }
 
 /// <summary>A valid frame joined the reel, on whatever branch.</summary>

@@ -1,10 +1,9 @@
-using QuilActors.Actors.Ledger;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Chain;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Asks /user/consensus. Answer: <see cref="ChainStatus"/>.</summary>
 sealed record GetChainStatus

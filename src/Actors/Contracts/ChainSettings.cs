@@ -1,11 +1,12 @@
 using Akka.Actor;
+using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 
-namespace QuilActors.Actors.Chain;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>The settings and dependencies of /user/consensus.</summary>
 sealed record ChainSettings

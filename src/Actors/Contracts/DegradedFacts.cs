@@ -1,4 +1,4 @@
-namespace QuilActors.Actors.Admin;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Published on the event stream when a component is degraded. <c>quil status</c> shows it until a
 /// <see cref="SubjectRestored"/> with the same subject.</summary>

@@ -1,4 +1,7 @@
-namespace QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Ports;
+
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Why an object store request failed. Each gateway maps it to its own error codes.</summary>
 enum FilesError

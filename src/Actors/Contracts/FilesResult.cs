@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 
 namespace QuilActors.Actors;
 

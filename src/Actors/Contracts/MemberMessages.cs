@@ -3,22 +3,22 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Chain;
+namespace QuilActors.Actors.Contracts;
 
-/// <summary>To the chain: set this node's desired membership state. Answer: <see cref="MemberStanding"/>.</summary>
-sealed record SetAim(MemberAim Aim);
+/// <summary>To the chain: set this node's desired membership state. Answer: <see cref="MembershipStatus"/>.</summary>
+sealed record SetDesiredMembership(DesiredMembership Aim);
 
 /// <summary>To the chain: sponsor the admission of the node with this key. Answer:
-/// <see cref="MemberStanding"/>.</summary>
+/// <see cref="MembershipStatus"/>.</summary>
 sealed record AdmitMember(Bytes32 PublicKey);
 
-/// <summary>To the chain: this node's operator has revoked the key. Answer: <see cref="MemberStanding"/>.</summary>
+/// <summary>To the chain: this node's operator has revoked the key. Answer: <see cref="MembershipStatus"/>.</summary>
 sealed record ExpelMember(Bytes32 PublicKey);
 
 /// <summary>On the event stream, with the first head and each one that has other members or another level.</summary>
-sealed record MembersChanged(MemberStanding Standing);
+sealed record MembersChanged(MembershipStatus Standing);
 
-/// <summary>To the chain: vote once to raise the level. Answer: <see cref="MemberStanding"/>.</summary>
+/// <summary>To the chain: vote once to raise the level. Answer: <see cref="MembershipStatus"/>.</summary>
 sealed record VoteForLevel(int Level);
 
 /// <summary>For an open chain. Answer: <see cref="LevelStanding"/>.</summary>
@@ -29,7 +29,7 @@ sealed record GetLevelStanding(int? Vote = null);
 /// votes, so no reorg can prevent it.</summary>
 sealed record LevelReached(int Level);
 
-/// <summary>Asks the chain for its members. Answer: <see cref="MemberStanding"/>.</summary>
+/// <summary>Asks the chain for its members. Answer: <see cref="MembershipStatus"/>.</summary>
 sealed record GetMembers
 {
     public static GetMembers Instance { get; } = new();
@@ -42,8 +42,8 @@ sealed record GetMembers
 /// <param name="Members">All who are or were members, by address.</param>
 /// <param name="Applicants">Keys of those who want to join.</param>
 /// <param name="Copies">It is copying the members' data in order to become active.</param>
-sealed record MemberStanding(
-    MemberAim Aim, MemberState? State, ulong Head, IReadOnlyList<MemberFact> Members,
+sealed record MembershipStatus(
+    DesiredMembership Aim, MemberState? State, ulong Head, IReadOnlyList<MemberFact> Members,
     IReadOnlyList<Bytes32> Applicants, bool Copies)
 {
     /// <summary>The frame in which the active members last changed.</summary>
@@ -89,7 +89,7 @@ sealed record MemberStanding(
         => [.. Members.Where(one => matches(one.Member.State)).Select(static one => one.Member.PublicKey)];
 
     /// <summary>While the chain is starting.</summary>
-    public static MemberStanding None { get; } = new(MemberAim.Out, null, 0, [], [], false);
+    public static MembershipStatus None { get; } = new(DesiredMembership.Out, null, 0, [], [], false);
 }
 
 /// <summary>A current or former member.</summary>

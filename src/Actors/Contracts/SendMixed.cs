@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Comms;
 
-namespace QuilActors.Actors.Comms.Mix;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>To /user/mix: fills one slot of a future batch. Neither answered nor stored: the sender retries if its peer
 /// returns no receipt.</summary>

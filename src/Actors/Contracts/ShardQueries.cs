@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Shards;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Asks /user/shards for all shards of this node. Answer: <see cref="ShardList"/>.</summary>
 sealed record GetShards;

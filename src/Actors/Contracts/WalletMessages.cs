@@ -4,7 +4,7 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Ledger;
+namespace QuilActors.Actors.Contracts;
 
 /// <summary>Asks /user/consensus for somebody's coins. Answer: <see cref="CoinList"/>.</summary>
 sealed record GetCoins(Bytes32 Owner);

@@ -1,9 +1,9 @@
 using QuilActors.Protocols.Files.Buckets;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>The result of a fenced write of a bucket.</summary>
 interface IBucketReply;

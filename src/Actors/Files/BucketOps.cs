@@ -1,10 +1,11 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -68,7 +69,7 @@ static class BucketOps
     public static OpBody SetLease(string bucket, TimeSpan lease)
         => new SetValue(Content(bucket).Key, 0, Vocabulary.WriteLease, Value.OfText(WriteLease.TextOf(lease)));
 
-    public static OpBody SetRelay(string bucket, RelaySettings? relay)
+    public static OpBody SetRelay(string bucket, SpaceRelaySettings? relay)
         => new SetValue(Content(bucket).Key, 0, Vocabulary.Relay, relay is null ? null : Value.OfText(relay.ToText()));
 
     public static BucketInfo InfoOf(ObjectCatalog catalog, string bucket)

@@ -1,8 +1,9 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -111,7 +112,7 @@ static class BucketWriter
     }
 
     static bool IsForbiddenForRelay(IFilesRequest<IBucketReply> request) => request is DeleteBucket
-        || (request is SetBucket set && RelaySettings.Excluded.Contains(set.Setting.Property()));
+        || (request is SetBucket set && SpaceRelaySettings.Excluded.Contains(set.Setting.Property()));
 
     // A put that lost against DeleteBucket removes its File and leaves its name. Objects that still have their File
     // are kept, since their puts may have been acknowledged.

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Inspection;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>The data key of an SSE-KMS or SSE-C object. It is never stored: every request that reads or writes a
 /// block supplies it.</summary>

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;

@@ -1,21 +1,22 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
 /// answered after the shards have caught up with a majority, or by another member; changes are ops in the shards. Each

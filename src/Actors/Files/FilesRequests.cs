@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Hypergraph.Replication;
 
 namespace QuilActors.Actors.Files;

@@ -1,12 +1,12 @@
 using Akka.Actor;
-using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>The settings and dependencies of /user/os/files.</summary>
 sealed record FilesSettings

@@ -1,4 +1,4 @@
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>Asks /user/os/files how much it knows of, without catching up with other replicas first. Answer:
 /// <see cref="FilesStatus"/>, at once.</summary>

@@ -1,7 +1,8 @@
-using QuilActors.Protocols.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>To /user/os/files: remove what belongs to deleted and overwritten objects at once, without waiting for
 /// those who still read it. Answer: <see cref="GarbageCollected"/> or <see cref="FilesFailed"/>.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Files.Intents;
 
 namespace QuilActors.Actors.Files;

@@ -1,13 +1,14 @@
 using Akka.Actor;
-using QuilActors.Actors.Files;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>To /user/os/files: apply the buckets' lifecycle rules now. Answer: <see cref="ObjectsExpired"/> or
 /// <see cref="FilesFailed"/>.</summary>

@@ -1,8 +1,8 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>Opens an attempt to store one part. A part is an upload of its own inside the multipart upload: its id is
 /// then used with <see cref="StoreBlock"/> (numbers from 0) and <see cref="AbortUpload"/> like any other, and

@@ -1,6 +1,6 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;

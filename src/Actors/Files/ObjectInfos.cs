@@ -1,7 +1,7 @@
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;

@@ -1,5 +1,4 @@
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;

@@ -1,8 +1,8 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>A read that another member answers while this one lags.</summary>
 interface IForwardableRead;
@@ -15,7 +15,8 @@ interface IForwardableRead;
 /// the binary MD5s of the parts, and <c>-n</c>.</param>
 /// <param name="ContentType">MIME type, as stored.</param>
 /// <param name="Modified">When it was completed.</param>
-/// <param name="Metadata">User metadata, and notes (<see cref="Protocols.Os.ObjectRules.NotePrefix"/>).</param>
+/// <param name="Metadata">User metadata, and notes
+/// (<see cref="Protocols.Files.Objects.ObjectRules.NotePrefix"/>).</param>
 /// <param name="FileAddress">Data address of the File vertex; names this version of the object.</param>
 /// <param name="BlockCount">Blocks of 1 MiB, the last one of each part shorter; 0 for an empty object.</param>
 /// <param name="PartSizes">Bytes of each part of a multipart object, in order: a part begins a new block. Null for an
@@ -25,8 +26,8 @@ sealed record ObjectInfo(
     IReadOnlyDictionary<string, string> Metadata, Bytes32 FileAddress, uint BlockCount,
     IReadOnlyList<ulong>? PartSizes = null)
 {
-    /// <summary>A <see cref="Protocols.Os.TagList"/> that was set since the object was made; null when none was.
-    /// </summary>
+    /// <summary>A <see cref="Protocols.Files.Objects.TagList"/> that was set since the object was made; null when none
+    /// was. </summary>
     public string? Tags { get; init; }
 
     /// <summary>The id of this version; null in a bucket that never kept versions.</summary>
@@ -62,7 +63,7 @@ sealed record HeadObject(string Bucket, string Key) : IFilesRequest<ObjectInfo>,
 /// <summary>Replaces the tags of an object. Answer: <see cref="TagsSet"/> after a majority has journalled it.</summary>
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Key">The object's key.</param>
-/// <param name="Tags">A <see cref="Protocols.Os.TagList"/>; may be empty.</param>
+/// <param name="Tags">A <see cref="Protocols.Files.Objects.TagList"/>; may be empty.</param>
 sealed record SetTags(string Bucket, string Key, string Tags) : IFilesRequest<TagsSet>
 {
     /// <summary>The id of a version; null for the current object.</summary>

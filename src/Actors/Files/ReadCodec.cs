@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Keys;

@@ -1,16 +1,17 @@
 using Akka.Event;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Actors.Files;
 
 /// <summary>Makes an empty bucket a relay, or changes its settings.</summary>
 /// <param name="Settings">Null makes it an ordinary bucket again.</param>
-sealed record SetRelay(string Bucket, RelaySettings? Settings) : IFilesRequest<BucketSet>;
+sealed record SetRelay(string Bucket, SpaceRelaySettings? Settings) : IFilesRequest<BucketSet>;
 
 /// <summary>On the event stream: this node knows of a relay.</summary>
 sealed record RelayFound;
@@ -39,7 +40,7 @@ sealed class RelayBuckets(EventStream events)
     {
         var rules = catalog.RulesOf(set.Bucket);
         var isNew = rules.Relay is null && set.Settings is not null;
-        if (isNew && (catalog.HasObjects(set.Bucket) || RelaySettings.Excluded.Any(rules.Settings.ContainsKey)))
+        if (isNew && (catalog.HasObjects(set.Bucket) || SpaceRelaySettings.Excluded.Any(rules.Settings.ContainsKey)))
             return new(intents, InUse(set.Bucket));
         OpBody[] writes = [BucketOps.SetRelay(set.Bucket, set.Settings)];
         return new(intents, new BucketSet(set.Bucket)) { Writes = writes, Drains = isNew };

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Files;

@@ -1,8 +1,9 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors.Files;
 
 /// <summary>Opens an upload. Nothing is visible under the key until <see cref="CompleteUpload"/> is answered. Answer:
 /// <see cref="UploadBegun"/>.</summary>

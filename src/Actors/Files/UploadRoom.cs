@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 

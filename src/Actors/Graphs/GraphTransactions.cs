@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Storage.Ports;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Wire;
 

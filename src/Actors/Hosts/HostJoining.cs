@@ -1,5 +1,5 @@
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;

@@ -3,7 +3,6 @@ using QuilActors.Actors.Apps;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Joining;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Services.Hosts;

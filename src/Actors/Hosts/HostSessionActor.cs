@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Storage.Ports;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Comms;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Services;
@@ -24,7 +23,7 @@ sealed record HostedAppChanged(string App) : IDeadLetterSuppression;
 
 /// <summary>/user/os/hosts: owns the roster and the strangers, and supervises a session for each host. It tells hosts
 /// of changes, and the leader of the hosts that answer. It has no timer while there are no hosts.</summary>
-sealed class HostsSupervisor : Keeper, IInspectable
+sealed class HostsSupervisor : BackoffSupervisor, IInspectable
 {
     public const string Name = "hosts";
 
@@ -50,7 +49,7 @@ sealed class HostsSupervisor : Keeper, IInspectable
         Receive<StrangerMessage>(OnStranger);
         Receive<LocalTable>(OnTable);
         Receive<HostedAppChanged>(changed => OnChanged(changed.App));
-        Receive<MemberStanding>(standing => services.Members.Set(standing));
+        Receive<MembershipStatus>(standing => services.Members.Set(standing));
         Receive<PeerList>(OnPeers);
         Receive<SessionChanged>(OnSession);
         Receive<SessionEnded>(ended =>

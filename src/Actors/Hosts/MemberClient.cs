@@ -1,12 +1,11 @@
 using Akka.Actor;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Wire;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Hosts;
 

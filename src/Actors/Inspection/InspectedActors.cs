@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;

@@ -1,7 +1,6 @@
 using Akka.Actor.Setup;
-using QuilActors.Actors.Inspection;
 
-namespace QuilActors.Actors.Systems;
+namespace QuilActors.Actors.Inspection;
 
 /// <summary>The injected dependencies of a node's actor system, other than its stores.</summary>
 sealed class NodeSystemSetup : Setup

@@ -1,16 +1,16 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
@@ -26,7 +26,7 @@ sealed class DirectoryKeeper : ReceiveActor, IWithTimers
     readonly NodePorts _ports;
     readonly NodeActors _actors;
     readonly ISharedFiles _files;
-    MemberStanding _standing = MemberStanding.None;
+    MembershipStatus _standing = MembershipStatus.None;
     IReadOnlyList<ServerRow> _invited = [];
     bool _hasFailed;
 
@@ -34,7 +34,7 @@ sealed class DirectoryKeeper : ReceiveActor, IWithTimers
     {
         (_ports, _actors, _files) = (ports, actors, ports.SharedFiles!);
         Receive<RoundDue>(_ => actors.Consensus.Tell(GetMembers.Instance));
-        Receive<MemberStanding>(standing =>
+        Receive<MembershipStatus>(standing =>
         {
             _standing = standing;
             actors.Net.Tell(new GetPeers());
@@ -73,7 +73,7 @@ sealed class DirectoryKeeper : ReceiveActor, IWithTimers
             Store(directory);
         if (_standing.Validators.IsOpen || _ports.Keys.View.IsExcluded)
             return;
-        var random = NodeChance.Of(Context.System).Random;
+        var random = NodeRandomness.Of(Context.System).Random;
         var missing = directory.Members.Where(one => one.Key != _ports.Identity.PublicKey && !peers.Contains(one.Key));
         foreach (var member in missing.OrderBy(_ => random.Next()).Take(DialsPerRound))
             Dial(member);

@@ -4,8 +4,8 @@ using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;
 

@@ -1,13 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
@@ -47,7 +45,7 @@ sealed class JoinActor : ReceiveActor, IWithTimers
             _open[answered.Protocol]--;
             Respond(answered.Asker, answered.Answer);
         });
-        Receive<MemberStanding>(OnMembers);
+        Receive<MembershipStatus>(OnMembers);
         Receive<MembersChanged>(changed => OnMembers(changed.Standing));
         Receive<KeysChanged>(_ => Schedule(new NamesDue()));
         Receive<NamesDue>(_ => CopyNames());
@@ -77,7 +75,7 @@ sealed class JoinActor : ReceiveActor, IWithTimers
     static void Respond(IActorRef asker, Answer answer)
         => asker.Tell(new SendResponse(JoinRequest.EncodeResponse(answer)));
 
-    void OnMembers(MemberStanding standing)
+    void OnMembers(MembershipStatus standing)
     {
         _canReadNames = standing.CurrentKeys.Contains(_ports.Identity.PublicKey);
         Schedule(new NamesDue());

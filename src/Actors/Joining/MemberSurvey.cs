@@ -1,10 +1,10 @@
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
@@ -12,7 +12,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Joining;
 
 /// <summary>The members, their names and their connections, as this node sees them now.</summary>
-sealed record MemberSurvey(MemberStanding Standing, PeerList Peers, IReadOnlyDictionary<string, Bytes32> Names)
+sealed record MemberSurvey(MembershipStatus Standing, PeerList Peers, IReadOnlyDictionary<string, Bytes32> Names)
 {
     /// <summary>This node, and then the peers that answer.</summary>
     public Bytes32[] Reachable => [.. Peers.Items.Where(static peer => peer.Silence is null)
@@ -24,7 +24,7 @@ sealed record MemberSurvey(MemberStanding Standing, PeerList Peers, IReadOnlyDic
         var names = ports.SharedFiles!.ReadNames();
         var peers = await actors.Net.TryAsk(new GetPeers(), Deadlines.Replica);
         var members = await actors.Consensus.TryAsk(GetMembers.Instance, Deadlines.Replica);
-        return (members, peers) is (MemberStanding { Members.Count: > 0 } standing, PeerList list)
+        return (members, peers) is (MembershipStatus { Members.Count: > 0 } standing, PeerList list)
             ? new(standing, list, names)
             : throw new Refusal(Refusal.Unavailable, "the node is starting or busy; try again in a few seconds");
     }

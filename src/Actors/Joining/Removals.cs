@@ -11,9 +11,9 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;
 

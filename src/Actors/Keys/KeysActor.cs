@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
@@ -12,7 +10,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Keys;
 
@@ -28,7 +26,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
     readonly NodePorts _ports;
     readonly IActorRef _net, _consensus;
     readonly KeyAgreement _core;
-    readonly IRandomSource _random = NodeChance.Of(Context.System).Random.Fork(Subject);
+    readonly IRandomSource _random = NodeRandomness.Of(Context.System).Random.Fork(Subject);
     readonly HashSet<Bytes32> _inFlight = [];
 
     /// <summary>The requests since the last tick. The same one is not repeated before the next.</summary>
@@ -43,7 +41,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
             ports.Signatures, KeyRing.Of(ports.ClusterKey)));
         Recover<KeyState>(_core.Own.Restore);
         Recover<RecoveryCompleted>(_ => Start());
-        Input<MemberStanding>(OnMembers);
+        Input<MembershipStatus>(OnMembers);
         Input<MembersChanged>(changed => OnMembers(changed.Standing));
         Input<ChangeKeys>(OnChange);
         Input<GiveUp>(_ => OnGiveUp());
@@ -152,7 +150,7 @@ sealed class KeysActor : EventSourcedActor, IWithTimers, IInspectable
         Input<RequestFailed>(failed => _inFlight.Remove(KeyOf(failed.To)));
     }
 
-    void OnMembers(MemberStanding standing)
+    void OnMembers(MembershipStatus standing)
     {
         if (standing.Members.Count == 0)
             return;

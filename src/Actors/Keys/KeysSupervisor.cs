@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -7,7 +6,7 @@ using QuilActors.Actors.Systems;
 namespace QuilActors.Actors.Keys;
 
 /// <summary>/user/keys: restarts the <see cref="KeysActor"/> with backoff after a failed journal write.</summary>
-sealed class KeysSupervisor : Keeper
+sealed class KeysSupervisor : BackoffSupervisor
 {
     const string Child = "history", Stopped = "this node cannot use its journal now; ask another, and see `quil log`";
 

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;

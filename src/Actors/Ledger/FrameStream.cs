@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Ledger;
 

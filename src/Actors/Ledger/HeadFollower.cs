@@ -1,13 +1,12 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Ledger;
 

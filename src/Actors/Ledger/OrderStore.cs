@@ -7,6 +7,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Ledger;
 

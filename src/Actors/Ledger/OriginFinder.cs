@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Orders;
 

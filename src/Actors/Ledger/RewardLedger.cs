@@ -1,6 +1,5 @@
 using System.Buffers;
 using Akka.Actor;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;

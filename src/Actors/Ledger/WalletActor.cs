@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;

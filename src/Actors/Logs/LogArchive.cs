@@ -4,13 +4,13 @@ using Akka.Event;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Logs;
 

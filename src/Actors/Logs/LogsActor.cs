@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Wire;
 

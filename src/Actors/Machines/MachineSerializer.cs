@@ -16,8 +16,8 @@ sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWithStrin
         Kind.Of<ProofGoesOn>("proof-goes-on"), Kind.Of<ProofEnded>("proof-ended"),
         Kind.Of<CheckWanted>("check-wanted"), Kind.Of<CheckEnded>("check-ended"),
         Kind.Of<ShardWanted>("shard-wanted"), Kind.Of<ShardTaken>("shard-taken"), Kind.Of<ShardMoves>("shard-moves"),
-        Kind.Of<LinePart>("line-part"), Kind.Of<LineClosed>("line-closed"),
-        Kind.Of<FindHome>("find-home"), Kind.Of<HomeFound>("home-found"),
+        Kind.Of<ChannelFragment>("line-part"), Kind.Of<LineClosed>("line-closed"),
+        Kind.Of<FindAllocation>("find-home"), Kind.Of<HomeFound>("home-found"),
     ];
 
     /// <summary>The messages that may go to other machines.</summary>

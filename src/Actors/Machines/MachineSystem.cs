@@ -73,7 +73,7 @@ static class MachineSystem
               lease-majority.role = {{RoleOf(MachineRoles.Network)}}
             }
             sharding {
-              role = {{ShardHomes.Role}}
+              role = {{ShardAllocation.Role}}
               # The journal takes only the writes of who has a lease, and the coordinator has none.
               state-store-mode = ddata
               distributed-data.durable.keys = []
@@ -99,7 +99,7 @@ static class MachineSystem
     /// <param name="runsShards">Whether shards may be allocated to it.</param>
     public static Config SettingsOf(Machine self, string listen, bool runsShards = false)
     {
-        string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardHomes.Role] : [.. RolesOf(self.Roles)];
+        string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardAllocation.Role] : [.. RolesOf(self.Roles)];
         // The level is announced as a role, since the layout of the report is fixed.
         var level = $"\"{ChainLevel.ProtocolId(ChainLevel.Highest)}\"";
         return ConfigurationFactory.ParseString($$"""

@@ -15,8 +15,9 @@ sealed class ShardEntity : ReceiveActor
     /// <param name="shard">Its number.</param>
     public ShardEntity(string machine, uint shard)
     {
-        Receive<FindHome>(_ => Sender.Tell(new HomeFound(machine)));
-        Receive<HandOff>(_ => Context.ActorSelection($"/user/{LineDoor.Name}").Tell(new ReturnShard(shard), Self));
+        Receive<FindAllocation>(_ => Sender.Tell(new HomeFound(machine)));
+        Receive<HandOff>(
+            _ => Context.ActorSelection($"/user/{ShardChannelListener.Name}").Tell(new ReturnShard(shard), Self));
         Receive<ReturnShard>(_ => Context.Stop(Self));
     }
 
@@ -25,7 +26,8 @@ sealed class ShardEntity : ReceiveActor
     /// <summary>A shard of the hypergraph is an entity, and its group what Cluster Sharding calls a shard.</summary>
     internal sealed class ShardIdExtractor : IMessageExtractor
     {
-        public string? EntityId(object message) => (message as FindHome)?.Shard.ToString(CultureInfo.InvariantCulture);
+        public string? EntityId(object message)
+            => (message as FindAllocation)?.Shard.ToString(CultureInfo.InvariantCulture);
 
         public object EntityMessage(object message) => message;
 
@@ -37,14 +39,14 @@ sealed class ShardEntity : ReceiveActor
 }
 
 /// <summary>Asks which machine a shard is allocated to, allocating it if necessary.</summary>
-sealed record FindHome(uint Shard) : IMachineMessage, ICanonical<FindHome>
+sealed record FindAllocation(uint Shard) : IMachineMessage, ICanonical<FindAllocation>
 {
     public void Write(CanonicalWriter writer) => writer.U32(Shard);
 
-    public static FindHome Read(ref CanonicalReader reader) => new(reader.U32());
+    public static FindAllocation Read(ref CanonicalReader reader) => new(reader.U32());
 }
 
-/// <summary>The answer to <see cref="FindHome"/>.</summary>
+/// <summary>The answer to <see cref="FindAllocation"/>.</summary>
 /// <param name="Address">See <see cref="Machine.Address"/>.</param>
 sealed record HomeFound(string Address) : IMachineMessage, ICanonical<HomeFound>
 {

@@ -52,7 +52,7 @@ sealed class MarketClient(
     {
         var (nodes, link) = (MarketNode.Of(file.Nodes), new NetMarketLink(net));
         return new MarketClient(file.Genesis, () => nodes, SendAsync, checker,
-            () => Clock.Now(system), (uint)(NodeChance.Of(system).Random.Fork("market").Next() >> 48))
+            () => Clock.Now(system), (uint)(NodeRandomness.Of(system).Random.Fork("market").Next() >> 48))
         { Trust = new MarketTrust(file, OfferAddresses.Of(file).Accepts) };
 
         // A file stays valid after the nodes that it names have left.

@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;

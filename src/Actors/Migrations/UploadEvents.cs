@@ -1,6 +1,6 @@
 using System.Buffers;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 

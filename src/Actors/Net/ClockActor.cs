@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
@@ -42,7 +42,7 @@ sealed class ClockActor : ReceiveActor, IWithTimers, IInspectable
 
     ClockActor(IActorRef net, IActorRef consensus, PeerId self, Genesis genesis)
     {
-        (_net, _consensus, _clocks) = (net, consensus, new PeerClocks(genesis.Profile.StampAheadMax));
+        (_net, _consensus, _clocks) = (net, consensus, new PeerClocks(genesis.Profile.TimestampAheadMax));
         _quorum = new QuorumClock(self, _time.Origin);
         // The founders stand in until the chain has recovered. A single founder must not: the network may have grown.
         if (genesis.MemberKeys.Count > 1)
@@ -65,7 +65,7 @@ sealed class ClockActor : ReceiveActor, IWithTimers, IInspectable
         });
         On<RenewDue>(static _ => { });
         On<NetworkTime.Wanted>(_ => _consensus.Tell(GetMembers.Instance));
-        On<MemberStanding>(standing => SetMembers([.. standing.Members
+        On<MembershipStatus>(standing => SetMembers([.. standing.Members
             .Where(fact => fact.Member.State == MemberState.Active).Select(fact => fact.Member.PublicKey)]));
         On<ResponseReceived>(response => OnReply(response.From, PeerProtocols.Clock.Read(response)));
         On<RequestFailed>(failed => OnReply(failed.To, null));

@@ -25,7 +25,7 @@ sealed class DiscoveryActor : ReceiveActor, IWithTimers
     internal DiscoveryActor(DiscoverySettings settings, PeerId self, IActorRef net)
     {
         (_settings, _self, _net, _table) = (settings, self, net, new RoutingTable(self));
-        _random = NodeChance.Of(Context.System).Random.Fork("discovery");
+        _random = NodeRandomness.Of(Context.System).Random.Fork("discovery");
         Receive<PeerInfoChanged>(changed => OnPeer(changed.Info));
         Receive<SessionGone>(OnGone);
         Receive<LookupDue>(_ => StartLookup());

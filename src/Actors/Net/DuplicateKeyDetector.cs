@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 

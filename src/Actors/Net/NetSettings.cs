@@ -20,7 +20,7 @@ sealed record NetSettings
     public int PeersMax { get; init; } = NetLimits.PeersMax;
 
     /// <summary>A peer that sends nothing for this long counts as unresponsive.</summary>
-    public TimeSpan SilentAfter { get; init; } = PeerHearing.LimitOf(TimeSpan.FromSeconds(1));
+    public TimeSpan SilentAfter { get; init; } = FailureDetector.LimitOf(TimeSpan.FromSeconds(1));
 
     /// <summary>How records of addresses are signed and checked.</summary>
     public SignatureScheme Signatures { get; init; } = SignatureScheme.Ed25519;

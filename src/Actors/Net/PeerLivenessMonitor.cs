@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Net;
 /// <param name="limit">A peer that sends nothing for this long is unresponsive.</param>
 sealed class PeerLivenessMonitor(TimeSpan limit)
 {
-    readonly PeerHearing _hearing = new(limit);
+    readonly FailureDetector _hearing = new(limit);
     readonly SortedDictionary<PeerId, (IActorRef Session, PeerActivity Ear)> _peers = [];
     readonly Dictionary<PeerId, (long Id, long Heard)?> _stalled = [];
 

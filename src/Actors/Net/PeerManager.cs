@@ -28,7 +28,7 @@ sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     internal PeerManager(NetState state)
     {
         _state = state;
-        _random = NodeChance.Of(Context.System).Random.Fork("net");
+        _random = NodeRandomness.Of(Context.System).Random.Fork("net");
         _watch = new PeerLivenessMonitor(state.Settings.SilentAfter);
         _visitors = new Visitors(state.Dials);
         Receive<ConnectionUp>(OnConnectionUp);

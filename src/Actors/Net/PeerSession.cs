@@ -52,7 +52,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         _manager = manager;
         _activity = ear;
         _gate = new LevelGate(state.Settings);
-        _random = NodeChance.Of(Context.System).Random.Fork("net/" + peer);
+        _random = NodeRandomness.Of(Context.System).Random.Fork("net/" + peer);
         _since = Clock.Now(Context.System);
         Receive<Attach>(OnAttach);
         Receive<ConnectionEnded>(OnConnectionEnded);
@@ -480,7 +480,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         }
         _responders.RemoveAll(static responder => responder.IsEnded);
         if (_responders.Count >= NetLimits.InboundRequestsPerPeerMax
-            || NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.RequestRefused, 0.02))
+            || NodeRandomness.Of(Context.System).Faults.Chance(FaultPointNames.RequestRefused, 0.02))
         {
             request.Call.Reset("too many requests under way");
             return;
@@ -585,7 +585,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
     {
         var channel = Channel(send.ProtocolId);
         if (channel is not null && Allows(send.ProtocolId)
-            && !NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.LaneFull, 0.002)
+            && !NodeRandomness.Of(Context.System).Faults.Chance(FaultPointNames.LaneFull, 0.002)
             && channel.TryQueue(send.Frame, send.Priority))
             Pump(channel);
         else

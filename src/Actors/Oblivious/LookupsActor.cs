@@ -4,10 +4,11 @@ using Akka.Event;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Oblivious;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Oblivious;
 

@@ -3,9 +3,10 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os.Oblivious;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Oblivious;
 

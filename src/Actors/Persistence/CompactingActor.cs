@@ -1,5 +1,5 @@
 using Akka.Persistence;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Persistence;
 

@@ -1,4 +1,5 @@
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Persistence;
 

@@ -1,5 +1,4 @@
-using QuilActors.Actors.Chain;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Persistence;
 

@@ -1,9 +1,10 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Peers;
 
-namespace QuilActors.Actors.Admin;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>A thread-safe cache of what /user/admin last collected, which readers use instead of querying actors. Each
 /// value is immutable and replaced atomically.</summary>

@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Actors.Admin;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>Information for the admin API that comes from the host rather than from an actor.</summary>
 sealed record AdminSettings

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Comms.Groups;
 
-namespace QuilActors.Actors.Comms;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>Configurable limits of private messaging.</summary>
 sealed record CommsSettings

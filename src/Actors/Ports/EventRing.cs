@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Admin;
 
-namespace QuilActors.Actors.Admin;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>One event as it goes over the wire.</summary>
 /// <param name="Id">A consecutive sequence number.</param>

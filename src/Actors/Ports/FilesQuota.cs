@@ -1,4 +1,6 @@
-namespace QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+
+namespace QuilActors.Actors.Ports;
 
 /// <summary>Network-wide storage limits above which this node refuses uploads. Uploads through other nodes count only
 /// once replicated here, so the limits can be exceeded slightly.</summary>

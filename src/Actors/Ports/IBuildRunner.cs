@@ -22,12 +22,12 @@ interface IBuildRunner
     Task TrimCachesAsync(Func<string[], Task<IReadOnlyList<string>>> findUnused);
 
     /// <summary>The commit of each branch; null if there are too many.</summary>
-    /// <exception cref="Protocols.Os.Services.Refusal">The repository cannot be listed.</exception>
+    /// <exception cref="Protocols.Services.Refusal">The repository cannot be listed.</exception>
     Task<Dictionary<string, string>?> ListAsync(PollJob job, CancellationToken cancel);
 
     /// <summary>Gets the source, and runs the command that builds and deploys it.</summary>
     /// <returns>The cause of its failure; null after a success.</returns>
-    /// <exception cref="Protocols.Os.Services.Refusal">The command could not be run.</exception>
+    /// <exception cref="Protocols.Services.Refusal">The command could not be run.</exception>
     Task<string?> RunAsync(BuildJob job, BuildOutput output, CancellationToken cancel);
 
     /// <summary>Stores a long log as a file, and ends the build in the transaction that refers to it.</summary>

@@ -16,7 +16,7 @@ interface ISettingsFiles
 
     /// <summary>Checks the pairs of <c>quil server set</c>.</summary>
     /// <returns>The new values by path; null removes one.</returns>
-    /// <exception cref="Protocols.Os.Services.Refusal">A pair is not valid, or its path is not shared.</exception>
+    /// <exception cref="Protocols.Services.Refusal">A pair is not valid, or its path is not shared.</exception>
     IReadOnlyDictionary<string, string?> Parse(IEnumerable<string> pairs, NetworkSettings network);
 }
 

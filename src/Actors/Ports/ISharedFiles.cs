@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Protocols.Comms.Mix;
 
-namespace QuilActors.Actors.Comms.Mix;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>The mix's metrics. None distinguishes real boxes from cover traffic. Thread-safe.</summary>
 sealed class MixMetrics

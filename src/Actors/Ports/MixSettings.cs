@@ -1,6 +1,7 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Comms.Mix;
 
-namespace QuilActors.Actors.Comms.Mix;
+namespace QuilActors.Actors.Ports;
 
 enum MixRun
 {

@@ -1,7 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Admin;
-using QuilActors.Actors.Comms;
-using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Proving;
@@ -11,8 +9,8 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
@@ -37,7 +35,7 @@ sealed record NodePorts
     public required IBlobStore Blobs { get; init; }
 
     /// <summary>Storage for the LSM's sorted runs; if null, shards keep all atoms in memory.</summary>
-    public IShelfStore? Shelves { get; init; }
+    public ILsmStore? Shelves { get; init; }
 
     /// <summary>Holds the derived data that grows with the number of objects.</summary>
     internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
@@ -106,7 +104,7 @@ sealed record NodePorts
     /// <summary>Null for a node that neither invites nor removes servers.</summary>
     internal ISharedFiles? SharedFiles { get; init; }
 
-    public Os.FilesQuota Quota { get; init; } = new();
+    public FilesQuota Quota { get; init; } = new();
 
     /// <summary>Null for a node without an audit log.</summary>
     internal AuditSettings? Audit { get; init; }
@@ -125,13 +123,13 @@ sealed record NodePorts
     /// <summary>How much chain history the journal retains.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
 
-    /// <inheritdoc cref="Chain.ChainSettings.ReelFrames"/>
+    /// <inheritdoc cref="ChainSettings.ReelFrames"/>
     internal int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
 
-    /// <inheritdoc cref="Chain.ChainSettings.SnapshotFrames"/>
+    /// <inheritdoc cref="ChainSettings.SnapshotFrames"/>
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
-    /// <inheritdoc cref="Chain.ChainSettings.SlowsWhenIdle"/>
+    /// <inheritdoc cref="ChainSettings.SlowsWhenIdle"/>
     internal bool SlowsWhenIdle { get; init; }
 
     /// <summary>Returns the given number of cryptographically secure random bytes.</summary>

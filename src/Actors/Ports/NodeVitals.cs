@@ -1,4 +1,4 @@
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;

@@ -1,8 +1,9 @@
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
-namespace QuilActors.Actors.Comms;
+namespace QuilActors.Actors.Ports;
 
 /// <summary>What an actor needs to store secrets.</summary>
 /// <param name="MasterKey">32 bytes that wrap the key slots.</param>

@@ -2,7 +2,7 @@ using Akka.Actor;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Proving;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
@@ -9,7 +9,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Rollback;
 
@@ -41,7 +41,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
         Recover<HistorySaved>(saved => stored = saved.History);
         Recover<RecoveryCompleted>(_ => Start(stored));
         Command<ChainRecovered>(_ => consensus.Tell(GetMembers.Instance));
-        Input<MemberStanding>(OnMembers);
+        Input<MembershipStatus>(OnMembers);
         Input<LearnerCaughtUp>(OnCaughtUp);
         Input<DuplicateKey>(duplicate => _detector.OnDuplicate(duplicate.IsRunning));
         Input<Tick>(tick =>
@@ -154,7 +154,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
             _detector.OnCaughtUp(done.Part, done.Episode);
     }
 
-    void OnMembers(MemberStanding standing)
+    void OnMembers(MembershipStatus standing)
     {
         // The seats that a pending recovery has declared lost will never answer.
         var seats = _ports.Genesis.Recovery is { } recovery && standing.Head < recovery.From ? recovery.MemberKeys

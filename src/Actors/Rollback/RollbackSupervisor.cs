@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 
@@ -7,7 +6,7 @@ namespace QuilActors.Actors.Rollback;
 
 /// <summary>/user/rollback: restarts the <see cref="RollbackGuard"/> with backoff after a failed journal write.
 /// </summary>
-sealed class RollbackSupervisor : Keeper
+sealed class RollbackSupervisor : BackoffSupervisor
 {
     const string Guard = "guard";
 

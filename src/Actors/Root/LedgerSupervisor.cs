@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
@@ -51,9 +52,9 @@ static class LedgerSupervisor
         NodeSupervisor.RegisterCodecs(system);
         RollbackStatus.Of(system).Publish(new StateVerdict(StateCheck.Pending));
         var net = system.ActorOf(PeerManager.Props(
-            ports.Net with { SilentAfter = PeerHearing.LimitOf(slot) }, ports.Transport, identity), "net");
+            ports.Net with { SilentAfter = FailureDetector.LimitOf(slot) }, ports.Transport, identity), "net");
         var topics = system.ActorOf(TopicsManager.Props(identity, ports.Topics with { Signatures = signatures }, net,
-            unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
+            unchecked((int)NodeRandomness.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
         system.ActorOf(PenaltyActor.Props(topics, ports.Topics.Router.Score, genesis), "penalties");
         var chain = new ChainSettings

@@ -15,7 +15,6 @@ using QuilActors.Actors.Market;
 using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Oblivious;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Scores;
@@ -31,7 +30,7 @@ using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors;
 
@@ -57,12 +56,13 @@ static class NodeSupervisor
                     || (PeerProtocols.Allow(ring, peer, protocol)
                         && (!PeerProtocols.NeedsMembership(protocol) || IsMember(peer))),
                 MemberLevel = ChainLevel.Floor,
-                SilentAfter = PeerHearing.LimitOf(TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
+                SilentAfter = FailureDetector.LimitOf(
+                    TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
                 BlockLinks = new(IsMember, ports.RandomBytes, ports.Feed.BlockLinks),
             }, ports.Transport, ports.Identity), "net");
         var topics = system.ActorOf(TopicsManager.Props(
             ports.Identity, ports.Topics with { Signatures = ports.Signatures }, net,
-            unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
+            unchecked((int)NodeRandomness.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
         system.ActorOf(PenaltyActor.Props(topics, ports.Topics.Router.Score, ports.Genesis), "penalties");
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
@@ -72,7 +72,7 @@ static class NodeSupervisor
         system.ActorOf(RollbackSupervisor.Props(GuardSettings.Of(ports), net, consensus), "rollback");
         system.ActorOf(MemberDialer.Props(ports, net, consensus), "member-dialer");
         var shardSettings = unconnected with { Net = net, Chain = consensus };
-        var shards = system.ActorOf(ShardRegion.Props(shardSettings), "shards");
+        var shards = system.ActorOf(ShardManager.Props(shardSettings), "shards");
         var files = OsSupervisor.Start(system, new FilesSettings
         {
             Shards = shards,
@@ -159,7 +159,7 @@ static class NodeSupervisor
         system.Events().Register(AuditStore.Codec);
         system.Events().Register(LogStore.Codec);
         CheckpointCodecs.Register(system);
-        SealedActor.RegisterCodecs(system);
+        EncryptedActor.RegisterCodecs(system);
     }
 
     static ChainSettings Chain(NodePorts ports, IActorRef net, IActorRef topics, IActorRef verifiers) => new()
@@ -196,7 +196,7 @@ static class NodeSupervisor
             Disk = ports.Admin.Disk,
             StorageStatus = () => ports.Feed.Storage,
             ReplacedKeys = ports.ReplacedKeys,
-            LooseBytes = ports.FlushBytes,
+            MemtableBytes = ports.FlushBytes,
             PastEventBytes = ports.SnapshotPageBytes,
             SnapshotEveryOps = ports.SnapshotEveryOps,
         };

@@ -3,15 +3,14 @@ using QuilActors.Actors.Apps;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Hosts;
 using QuilActors.Actors.Migrations;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Spaces;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Storage.Events;
+using QuilActors.Protocols.Raft;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 
-namespace QuilActors.Actors.Os;
+namespace QuilActors.Actors;
 
 /// <summary>/user/os: supervises the object store, the services, the apps and, once they are needed, the hosts'
 /// sessions and the relay of private spaces. A child that fails is restarted from its journal; after more than three

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
@@ -29,7 +29,7 @@ sealed class RelayAdmission : ReceiveActor, IWithTimers, IInspectable
                 static (catalog, _) => new HoldersRead(
                     [.. catalog.Holders.Where(static one => !one.IsRented).Select(static one => one.Key)])), Self);
         });
-        Receive<MemberStanding>(standing => Update(standing.CurrentKeys, _holders));
+        Receive<MembershipStatus>(standing => Update(standing.CurrentKeys, _holders));
         Receive<HoldersRead>(read => Update(_members, read.Keys));
     }
 

@@ -6,7 +6,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Scores;
 

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Wire;
 

@@ -2,13 +2,12 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Mqtt;
+using Answer = QuilActors.Protocols.Services.Answer;
 
-namespace QuilActors.Actors.Os.Services;
+namespace QuilActors.Actors.Services;
 
 /// <summary>To /user/os. Answer: <see cref="HubFound"/>.</summary>
 /// <param name="RootSecret">Returns the secret for a root access key id, otherwise null.</param>

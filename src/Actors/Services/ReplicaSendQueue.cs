@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Net;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Actors.Services;
 

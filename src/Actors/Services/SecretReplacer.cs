@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Compromise;
 

@@ -1,23 +1,21 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
-using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Schedules;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
-namespace QuilActors.Actors.Os.Services;
+namespace QuilActors.Actors.Services;
 
 /// <summary>The dependencies of /user/os/services.</summary>
 [Secret]
@@ -61,7 +59,7 @@ sealed record ReplicaGone(Bytes32 Key) : IDeadLetterSuppression;
 
 /// <summary>/user/os/services: the parent of the <see cref="TableActor"/> and its Raft transport. The service table
 /// starts lazily: if it has a journal, or on the first call or message from another replica.</summary>
-sealed class ServicesActor : Keeper, IHasBriefTurns
+sealed class ServicesActor : BackoffSupervisor, IHasBriefTurns
 {
     readonly ServicesSettings _settings;
     readonly Dictionary<PeerId, ReplicaSendQueue> _sendQueues = [];

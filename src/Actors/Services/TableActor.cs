@@ -1,18 +1,15 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
@@ -20,15 +17,15 @@ using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Services;
 
-/// <summary>/user/os/services/table: runs this node's Raft replica and request router (<see cref="Desk"/>). Journal:
-/// <see cref="TableEvent"/>. A failed write stops it, and its parent restarts it.</summary>
-sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOutput, IHasBriefTurns
+/// <summary>/user/os/services/table: runs this node's Raft replica and request router (<see cref="RequestRouter"/>).
+/// Journal: <see cref="TableEvent"/>. A failed write stops it, and its parent restarts it.</summary>
+sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IRequestRouterOutput, IHasBriefTurns
 {
     public const string Id = "os/table";
 
@@ -38,7 +35,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     readonly ServicesSettings _settings;
     readonly TableLog _log;
-    readonly Desk _router;
+    readonly RequestRouter _router;
     readonly TableReads _reads;
     readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
     readonly FenceStatus _fence = FenceStatus.Of(Context.System);
@@ -54,7 +51,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     TableActor(ServicesSettings settings)
     {
-        var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
+        var (ports, chance) = (settings.Ports, NodeRandomness.Of(Context.System).Random);
         _settings = settings;
         var key = settings.Account.JournalKeys();
         var pager = new RowPager(Messages.Prefix, ports.Indexes, key, ports.RandomBytes.Invoke)
@@ -62,7 +59,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
             BufferBytes = ports.FlushBytes / 2,
         };
         _log = new TableLog(key, ports.RandomBytes.Invoke, pager) { SlackBytes = ports.TableSlackBytes };
-        _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
+        _router = new RequestRouter(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);
         // A random start keeps responses to an earlier incarnation of this actor from matching a call.
@@ -101,7 +98,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Input<Tick>(_ => OnTick());
         Input<DeleteMessagesSuccess>(deleted => (_trimmed, _isTrimming) = (deleted.ToSequenceNr, false));
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
-        Input<MemberStanding>(OnMembers);
+        Input<MembershipStatus>(OnMembers);
         Command<ResourcesMirrored>(_ => _isMirroring = false);
         Command<GetTableHealth>(_ => Sender.Tell(
             new TableHealth(_router.Leader is null, _router.SpaceProblem, BackupPlan.Of(_log.Rows))
@@ -144,7 +141,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         ["calls"] = _callers.Count,
     };
 
-    void IDeskOutput.Send(Bytes32 to, TableMessage message)
+    void IRequestRouterOutput.Send(Bytes32 to, TableMessage message)
     {
         // It announces long work, and must not wait for that.
         if (message is TableMessage.ExtendTimeout)
@@ -152,13 +149,13 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Context.Parent.Tell(new ToReplica(to, message));
     }
 
-    void IDeskOutput.Reply(long ticket, Answer answer)
+    void IRequestRouterOutput.Reply(long ticket, Answer answer)
     {
         if (_callers.Remove(ticket, out var caller))
             caller.Sender.Tell(new CallAnswered(answer));
     }
 
-    void IDeskOutput.Failed(string what, Exception fault) => Log.Error(fault, "{0} failed", what);
+    void IRequestRouterOutput.Failed(string what, Exception fault) => Log.Error(fault, "{0} failed", what);
 
     /// <summary>Stops, since the state in memory is now permanently ahead of the journal.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
@@ -263,7 +260,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _router.Disks = apps.Disks;
     }
 
-    void OnMembers(MemberStanding standing)
+    void OnMembers(MembershipStatus standing)
     {
         if (standing.Members.Count == 0)
             return;

@@ -1,9 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Services;
 
@@ -29,7 +27,7 @@ sealed class TableClient(IActorRef table)
     public const int AttemptsMax = 5;
 
     /// <summary>For one attempt. The table's own timeouts, which name the cause, come first.</summary>
-    public static readonly TimeSpan Deadline = Desk.AnswerWaitMax + Desk.LeaderWaitMax;
+    public static readonly TimeSpan Deadline = RequestRouter.AnswerWaitMax + RequestRouter.LeaderWaitMax;
 
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
@@ -60,7 +58,8 @@ sealed class TableClient(IActorRef table)
                 return unknown is null ? result : result with { Outcome = TableOutcome.Unknown };
             var isUnknown = result.Outcome == TableOutcome.Unknown;
             unknown = isUnknown ? result : unknown;
-            var isLate = system.Scheduler.MonotonicClock - started >= (isUnknown ? Deadline : Desk.LeaderWaitMax);
+            var isLate = system.Scheduler.MonotonicClock - started
+                >= (isUnknown ? Deadline : RequestRouter.LeaderWaitMax);
             if (attempt == AttemptsMax || cancel.IsCancellationRequested || (isLate && !OutwaitsOutages))
                 return unknown ?? result;
             await system.Delay(attempt * Pause);

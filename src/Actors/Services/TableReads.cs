@@ -1,12 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
+using Answer = QuilActors.Protocols.Services.Answer;
 
-namespace QuilActors.Actors.Os.Services;
+namespace QuilActors.Actors.Services;
 
 /// <summary>To /user/os/services: read the service table without starting it. Answer:
 /// <see cref="TableSeen"/>.</summary>
@@ -24,7 +23,7 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
     readonly List<PendingTableRead> _waiting = [];
 
     public void Begin(IActorRef sender, TimeSpan now)
-        => _waiting.Add(new PendingTableRead(new TableRead(log, account), sender, now + Desk.LeaderWaitMax));
+        => _waiting.Add(new PendingTableRead(new TableRead(log, account), sender, now + RequestRouter.LeaderWaitMax));
 
     public void On(ReadIndexResponse told, TimeSpan now)
     {

@@ -21,7 +21,7 @@ sealed record UnlockAtom(AtomLocked Held) : IShardRequest<AtomUnlocked>;
 
 sealed record AtomUnlocked;
 
-/// <summary>/user/shards/claims: this replica's <see cref="ClaimDesk"/>, and the client through which this node's
+/// <summary>/user/shards/claims: this replica's <see cref="AtomLockTable"/>, and the client through which this node's
 /// writers get and renew leases at a majority of the members. All ask the same member first, so that one of several
 /// writers proceeds and the others retry until <see cref="Deadlines.Claim"/>. Slow members are asked last.</summary>
 sealed class AtomLockActor : ReceiveActor, IInspectable
@@ -33,7 +33,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
     static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
     static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(40);
 
-    readonly ClaimDesk _locks = new();
+    readonly AtomLockTable _locks = new();
     readonly ActorSystem _system = Context.System;
     readonly IActorRef _self = Context.Self;
     readonly ShardSettings _settings;
@@ -82,7 +82,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
 
     ClaimReply Answer(RemoteRequest message) => message.Request switch
     {
-        ClaimAtom claim => new ClaimReply(_locks.TryLease(claim.Atom, message.From, claim.Ticket, Now, Lease)),
+        AcquireAtomLock claim => new ClaimReply(_locks.TryLease(claim.Atom, message.From, claim.Ticket, Now, Lease)),
         ReleaseAtom release => new ClaimReply(_locks.Release(release.Atom, message.From, release.Ticket, Now)),
         _ => throw new System.Diagnostics.UnreachableException(),
     };
@@ -99,7 +99,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
         if (isGranted == true && waited <= Deadlines.Claim)
         {
             _held.Add(claim, asked);
-            _system.Scheduler.ScheduleTellOnce(RenewEvery, Self, new Renew(claim, Now + ClaimDesk.HeldMax), Self);
+            _system.Scheduler.ScheduleTellOnce(RenewEvery, Self, new Renew(claim, Now + AtomLockTable.HeldMax), Self);
             attempt.Sender.Tell(claim);
             return;
         }
@@ -158,7 +158,7 @@ sealed class AtomLockActor : ReceiveActor, IInspectable
     }
 
     Asked Claim(Bytes32 member, AtomLocked claim)
-        => new(member, Background.RunAsync(() => AskAsync(member, new ClaimAtom(claim.Atom, claim.Ticket))));
+        => new(member, Background.RunAsync(() => AskAsync(member, new AcquireAtomLock(claim.Atom, claim.Ticket))));
 
     // Waits for the responsive members, so that this node's next writer does not run into the old claim.
     async Task<AtomUnlocked> LeaveAsync(AtomLocked claim, List<Asked> asked)

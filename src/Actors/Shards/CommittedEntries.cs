@@ -1,4 +1,4 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
@@ -34,6 +34,6 @@ sealed class CommittedEntries
 
     public void Add(ShardEntryCommitted committed)
         => Find(committed.Entry.ShardId)?.Tell(new EntryCommitted(
-            new EntryProposal(committed.Entry, EntryDesk.VersionsOf(committed.Cut), committed.BaseFrame),
+            new EntryProposal(committed.Entry, EntryProposer.VersionsOf(committed.Cut), committed.BaseFrame),
             committed.Frame));
 }

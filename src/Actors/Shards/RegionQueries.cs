@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Actors.Shards;

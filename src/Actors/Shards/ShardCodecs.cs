@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Shards;
 

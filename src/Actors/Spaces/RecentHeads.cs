@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Spaces;
 

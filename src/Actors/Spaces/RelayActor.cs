@@ -2,10 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Actors.Spaces;

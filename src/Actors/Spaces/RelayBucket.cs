@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Files.Buckets;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Actors.Spaces;
@@ -34,7 +33,7 @@ sealed class RelayBucket(IActorRef files, string name)
 
     public static Refusal NotEnabled() => new(RelayCodes.NotEnabled, "this bucket does not relay private spaces");
 
-    public async Task<RelaySettings> SettingsAsync()
+    public async Task<SpaceRelaySettings> SettingsAsync()
     {
         var head = new HeadBucket(name) { MayLag = true };
         // A relay that has just been enabled through another node must not be refused.

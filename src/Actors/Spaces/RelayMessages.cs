@@ -22,7 +22,7 @@ sealed record RelayDone
 }
 
 /// <summary>It is refused unless the relay is enabled.</summary>
-sealed record FindRelay(string Bucket) : RelayRequest<RelaySettings>(Bucket);
+sealed record FindRelay(string Bucket) : RelayRequest<SpaceRelaySettings>(Bucket);
 
 /// <param name="Wait">How long to wait for an entry if the log ends at <paramref name="From"/>.</param>
 sealed record ReadSpace(string Bucket, SpaceId Id, long From, TimeSpan Wait = default)

@@ -1,11 +1,11 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 
@@ -14,7 +14,7 @@ namespace QuilActors.Actors.Spaces;
 /// <summary>Carries out the requests to one relay. Its methods throw a <see cref="Refusal"/>.</summary>
 /// <param name="sweepSoon">Takes the digest of a space that has garbage.</param>
 sealed class SpaceRequests(
-    ActorSystem system, RelayBucket bucket, RelaySettings settings, bool isDiskShort, RecentHeads recent,
+    ActorSystem system, RelayBucket bucket, SpaceRelaySettings settings, bool isDiskShort, RecentHeads recent,
     Action<string> sweepSoon)
 {
     /// <summary>A page ends with the entry that reaches this size.</summary>

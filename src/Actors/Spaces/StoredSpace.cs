@@ -1,7 +1,7 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 

@@ -62,7 +62,7 @@ sealed class VerifierPool : ReceiveActor
     {
         public Worker(SignatureScheme signatures) => Receive<Piece>(piece =>
         {
-            if (NodeChance.Of(Context.System).Faults.Chance(FaultPointNames.CheckLost, 0.02))
+            if (NodeRandomness.Of(Context.System).Faults.Chance(FaultPointNames.CheckLost, 0.02))
                 return;
             var answers = new SignatureVerified[piece.Count];
             for (var i = 0; i < piece.Count; i++)

@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Validating;
 /// <summary>Starts and stops a validator's ledger node. A key in doubt stays unused, with its chain, until a successor
 /// is final. Evidence needs two signatures of one key, so that one cannot contradict what was forgotten. One call at a
 /// time.</summary>
-sealed class LedgerRunner(ILedgerHost host, ILoggingAdapter log)
+sealed class LedgerRunner(IValidatorLedger host, ILoggingAdapter log)
 {
     public const string IfDamaged = "if its files are damaged, `quil validator rekey` starts again with a new key";
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
@@ -33,7 +34,7 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     {
         (_chain, _rule, _exchange, _consensus, _market) = (chain, rule, exchange, consensus, market);
         _clock = Context.ActorOf(
-            NodeProps.Of(() => new SeatClockActor(chain.Net, chain.Genesis.Profile.StampAheadMax)), "clock");
+            NodeProps.Of(() => new SeatClockActor(chain.Net, chain.Genesis.Profile.TimestampAheadMax)), "clock");
         _reachability = Context.ActorOf(
             NodeProps.Of(() => new ReachabilityActor(chain.Net, rule, probe)), "reachability");
         Receive<RoundDue>(_ => Background.Pipe(ObserveAsync, Self));
@@ -68,7 +69,7 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     {
         var guide = _exchange.Guide;
         var status = await _consensus.Ask<ChainStatus>(GetChainStatus.Instance, AskTimeout);
-        var standing = await _consensus.Ask<MemberStanding>(GetMembers.Instance, AskTimeout);
+        var standing = await _consensus.Ask<MembershipStatus>(GetMembers.Instance, AskTimeout);
         var peers = await _chain.Net.Ask<PeerList>(new GetPeers(), AskTimeout);
         return new Observed(guide, status, standing, peers,
             await _clock.Ask<SeatClocks>(new CompareClocks(standing.Validators.Committee, peers), AskTimeout),
@@ -83,7 +84,8 @@ sealed class SeatActor : ReceiveActor, IWithTimers
     {
         var (guide, status, standing, peers, clocks, final, isDiverged, reachability) = seen;
         var isBehind = standing.Head < guide.Trusted?.At.Number;
-        SeatDialer.Connect(_chain.Net, NodeChance.Of(_system).Random, standing, peers, _rule, guide.Nodes, isBehind);
+        SeatDialer.Connect(
+            _chain.Net, NodeRandomness.Of(_system).Random, standing, peers, _rule, guide.Nodes, isBehind);
         var isCurrent = !isBehind && !isDiverged && status.Phase is ChainPhase.Following or ChainPhase.Leading;
         if (isCurrent && Verdict.IsTrusted(StateParts.Finality))
             Confirm(standing.Validators, standing.Head);
@@ -154,6 +156,6 @@ sealed class SeatActor : ReceiveActor, IWithTimers
 
     /// <param name="IsDiverged">Its branch has another frame in the place of the trusted checkpoint.</param>
     sealed record Observed(
-        LedgerGuide Guide, ChainStatus Status, MemberStanding Standing, PeerList Peers, SeatClocks Clocks,
+        LedgerGuide Guide, ChainStatus Status, MembershipStatus Standing, PeerList Peers, SeatClocks Clocks,
         FinalMarket? Final, bool IsDiverged, Reachability Reachability);
 }

@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Validating;
 /// <see cref="IOException"/>.</summary>
 /// <param name="Refreshes">An operator is watching, so the market is read again soon.</param>
 /// <param name="Choice">Stored first.</param>
-/// <param name="Level">Stored first as <see cref="ILedgerHost.Level"/>.</param>
+/// <param name="Level">Stored first as <see cref="IValidatorLedger.Level"/>.</param>
 sealed record GetValidatorStatus(bool Refreshes = false, ValidatorChoice? Choice = null, int? Level = null);
 
 /// <param name="Ledger">Null unless the validator follows the chain.</param>
@@ -31,7 +31,7 @@ sealed class ValidatorActor : ReceiveActor, IWithTimers
 
     static readonly TimeSpan HolderTimeout = TimeSpan.FromMinutes(1);
 
-    readonly ILedgerHost _host;
+    readonly IValidatorLedger _host;
     readonly TimeSpan _slot;
     readonly ValidatorAgent _agent;
     readonly IActorRef _holder;
@@ -41,7 +41,7 @@ sealed class ValidatorActor : ReceiveActor, IWithTimers
     int _looks;
     bool _refreshes, _isBusy;
 
-    ValidatorActor(NodeIdentity identity, HolderSale sale, ILedgerHost host, IActorRef holder)
+    ValidatorActor(NodeIdentity identity, HolderSale sale, IValidatorLedger host, IActorRef holder)
     {
         (_host, _slot) = (host, TimeSpan.FromMilliseconds(sale.Market.Genesis.Profile.SlotMilliseconds));
         (_agent, _holder) = (new ValidatorAgent(Context.System, identity, sale, host, Context.GetLogger()), holder);
@@ -68,7 +68,7 @@ sealed class ValidatorActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(NodeIdentity identity, HolderSale sale, ILedgerHost host, IActorRef holder)
+    public static Props Props(NodeIdentity identity, HolderSale sale, IValidatorLedger host, IActorRef holder)
         => NodeProps.Of(() => new ValidatorActor(identity, sale, host, holder));
 
     protected override void PreStart()

@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Validating;
 /// <summary>Carries out the <see cref="ValidatorPlan"/> of a holder through its light client. One round at a time.
 /// </summary>
 sealed class ValidatorAgent(
-    ActorSystem system, NodeIdentity holder, HolderSale sale, ILedgerHost host, ILoggingAdapter log)
+    ActorSystem system, NodeIdentity holder, HolderSale sale, IValidatorLedger host, ILoggingAdapter log)
 {
     const int RetrySlots = 8;
 

@@ -48,9 +48,9 @@ static class RestoreVerb
             {
                 return parsed.GetValue(list)
                     ? List(context.Printer(parsed),
-                        await RunAsync(request, line, one => RestoreHost.ListAsync(one, cancel)))
+                        await RunAsync(request, line, one => RestoreRunner.ListAsync(one, cancel)))
                     : Report(context, parsed, home,
-                        await RunAsync(request, line, one => RestoreHost.RunAsync(one, home, cancel)));
+                        await RunAsync(request, line, one => RestoreRunner.RunAsync(one, home, cancel)));
             }
             catch (RecoveryException e) when (e.HasNoDeals && !parsed.GetValue(list) && request.Point is null)
             {

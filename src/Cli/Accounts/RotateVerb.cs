@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;
-using Fields = QuilActors.Protocols.Comms.Fields;
+using Fields = QuilActors.Protocols.Wire.Fields;
 
 namespace QuilActors.Cli.Accounts;
 

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Cli.Fs;
 

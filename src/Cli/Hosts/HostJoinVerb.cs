@@ -6,7 +6,7 @@ using QuilActors.Host;
 using QuilActors.Host.Hosts;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 
 namespace QuilActors.Cli.Hosts;

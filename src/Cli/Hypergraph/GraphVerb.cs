@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Files.Buckets;
 
 namespace QuilActors.Cli.Hypergraph;
 

@@ -1,8 +1,8 @@
 using QuilActors.Cli.Fs;
 using QuilActors.Cli.Hypergraph;
+using QuilActors.Protocols.Files.Oblivious;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Cli.Oblivious;
 

@@ -1,6 +1,6 @@
 using QuilActors.Cli.Hypergraph;
 using QuilActors.Client;
-using QuilActors.Protocols.Os.Oblivious;
+using QuilActors.Protocols.Files.Oblivious;
 
 namespace QuilActors.Cli.Oblivious;
 

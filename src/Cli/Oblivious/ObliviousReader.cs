@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using QuilActors.Cli.Hypergraph;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Cli.Oblivious;
 

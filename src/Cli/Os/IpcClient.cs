@@ -2,7 +2,7 @@ using System.Net.WebSockets;
 using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Cli.Os;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Cli.Os;
 

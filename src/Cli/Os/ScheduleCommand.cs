@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Schedules;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Cli.Os;
 

@@ -33,14 +33,14 @@ static class RelayVerbs
         var creations = new Option<int?>("--creations")
         {
             Description = "with --open, the new spaces per hour for each address and server "
-                + $"(default: {RelaySettings.CreationsDefault})",
+                + $"(default: {SpaceRelaySettings.CreationsDefault})",
         };
         const string What = "Let a bucket relay private spaces, or replace all of its settings";
         return Verb.Ask(context, "enable", What, async (parsed, admin, print, cancel) =>
         {
             if (parsed.GetValue(creations) is not null && !parsed.GetValue(open))
                 throw new CliException(ExitCode.Usage, "Usage", "--creations limits only an open relay", "add --open");
-            if (parsed.GetValue(size) is < RelaySettings.SpaceBytesMin or > RelaySettings.SpaceBytesMax)
+            if (parsed.GetValue(size) is < SpaceRelaySettings.SpaceBytesMin or > SpaceRelaySettings.SpaceBytesMax)
                 throw new CliException(ExitCode.Usage, "Size", "--space-size must be 1MiB to 1TiB", "try 256MiB");
             var route = RelayRoutes.Enable.With(RelayRoutes.Bucket, parsed.GetValue(bucket))
                 .With(RelayRoutes.Quota, parsed.GetValue(quota)).With(RelayRoutes.Open, parsed.GetValue(open))

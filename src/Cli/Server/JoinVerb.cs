@@ -5,8 +5,8 @@ using QuilActors.Host.Joining;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 
 namespace QuilActors.Cli.Server;
@@ -118,7 +118,7 @@ sealed class JoinVerb(CliContext context, ParseResult parsed, ServerSetup setup)
                 throw new CliException(ExitCode.Denied, Refusal.Denied, "this server was removed from the network",
                     $"stop its node, move the contents of {ServerHome.Folder} away, and join with a new token");
             }
-            if (members.Aim != nameof(MemberAim.Member))
+            if (members.Aim != nameof(DesiredMembership.Member))
                 members = await admin.CallAsync(MemberRoutes.Join, cancel);
             return ProgressOf(await admin.CallAsync(NodeRoutes.GetStatus, cancel), members);
         }, cancel);

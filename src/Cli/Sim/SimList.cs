@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.TestKit.Sim;
-using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.Sim.Catalog;
 
 namespace QuilActors.Cli.Sim;
 

@@ -1,5 +1,6 @@
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Enumeration;
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;

@@ -1,4 +1,5 @@
 using QuilActors.Host.Setup;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Cli.Up;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using QuilActors.Host.Hosts;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
 

@@ -1,7 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client.Endpoints;
 
@@ -15,7 +16,7 @@ public sealed class MemoryEndpoint(QueryLimits limits) : ISparqlEndpoint, ILooku
     readonly RequestRunner _runner = new();
 
     public Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
-        => RunAsync(request => new Query(query, request).Select(_quads).ToList(), cancel);
+        => RunAsync(request => new ParsedQuery(query, request).Select(_quads).ToList(), cancel);
 
     public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
         => RunAsync(request =>

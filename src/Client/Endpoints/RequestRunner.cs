@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client.Endpoints;
 

@@ -2,8 +2,8 @@ using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Spaces.Graphs;
-using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client.Private;
 

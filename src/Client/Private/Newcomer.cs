@@ -12,7 +12,7 @@ static class Newcomer
     {
         var now = device.Clock.Now.Latest;
         var (entry, start) = SpaceWriter.Create(settings, SpaceErrors.RequireName(creator), now, options.Entropy);
-        using var relay = new RelayClient(device.Relay, device.Clock, start.Id, options);
+        using var relay = new SpaceRelayClient(device.Relay, device.Clock, start.Id, options);
         try
         {
             await relay.AppendAsync(entry, null, isRepair: false, cancel);
@@ -33,7 +33,7 @@ static class Newcomer
     public static async Task<SpaceState> ClaimAsync(
         DeviceFolder device, WelcomeSecret secret, PrivateOptions options, CancellationToken cancel)
     {
-        using var relay = new RelayClient(device.Relay, device.Clock, default, options);
+        using var relay = new SpaceRelayClient(device.Relay, device.Clock, default, options);
         try
         {
             return secret.Open(await relay.ClaimAsync(secret.Name, device.ClaimOf(secret.Name), cancel))

@@ -2,7 +2,8 @@ using System.Runtime.ExceptionServices;
 using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Spaces.Graphs;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client.Private;
 
@@ -17,7 +18,7 @@ sealed class PrivateEndpoint(GraphLog log, Func<Exception?> failure) : ISparqlEn
     {
         if (failure() is { } fault)
             ExceptionDispatchInfo.Throw(fault);
-        return await log.ReadAsync((quads, request) => new Query(query, request).Select(quads).ToList(), cancel);
+        return await log.ReadAsync((quads, request) => new ParsedQuery(query, request).Select(quads).ToList(), cancel);
     }
 
     public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Client.Private;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Client.Private;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 
@@ -40,7 +39,7 @@ sealed class Space(SpaceId id, DeviceFolder device, SpaceFolder folder, Personal
 
     public PersonalSpace? Personal => personal;
 
-    public RelayClient Relay { get; } = new(device.Relay, device.Clock, id, options);
+    public SpaceRelayClient Relay { get; } = new(device.Relay, device.Clock, id, options);
 
     public void Notice(string text) => options.OnNotice?.Invoke(text);
 

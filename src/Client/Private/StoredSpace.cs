@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 

@@ -1,10 +1,8 @@
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
@@ -24,7 +22,7 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
         var found = answer.Open();
         if (found["Signer"] is not { } principal)
             return answer.Output;
-        var signer = Signer.Read(principal.AsObject())
+        var signer = AccessKeyOwner.Read(principal.AsObject())
             .From(services.Account.Number, AccessQuestion.Client, () => (long?)found["Now"]);
         var requester = question.User is not null ? signer.Requester
             : signer.Requester with { Principal = null, Service = question.ServicePrincipal };
@@ -37,10 +35,10 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
         }));
     }
 
-    static Decision OnGraph(AccessQuestion question, Signer signer)
+    static Decision OnGraph(AccessQuestion question, AccessKeyOwner signer)
     {
         if (question.User is null)
-            return new Decision(Ruling.Silent, "graphs need an access key");
+            return new Decision(PolicyDecision.Silent, "graphs need an access key");
         var rights = new GraphRights(signer);
         var graph = question.Resource == GraphRights.OwnArn ? rights.Own : Term.Iri(question.Path);
         return rights.Decide(question.Action, graph, question.Keys);
@@ -56,7 +54,8 @@ sealed class AccessExplainer(ServicesClient services, FilesClient files)
     async Task<Decision> OnFunctionAsync(PolicyRequest request, CancellationToken cancel)
     {
         if (request.Requester is { Principal: null, Service: null })
-            return new Decision(Ruling.Silent, "policies allow no anonymous calls; a public function URL needs none");
+            return new Decision(
+                PolicyDecision.Silent, "policies allow no anonymous calls; a public function URL needs none");
         if (request.Resource.Split(':') is [.., EventSourceMappings.ArnKind, var id])
         {
             var mapping = await services.AskAsync(

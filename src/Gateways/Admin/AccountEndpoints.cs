@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;

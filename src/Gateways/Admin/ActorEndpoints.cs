@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Http;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
@@ -22,7 +23,7 @@ sealed record AdminContext
     public required FilesClient Files { get; init; }
 
     /// <summary>Client for queues, keys and the other services; null omits their route.</summary>
-    public Services.ServicesClient? Services { get; init; }
+    public ServicesClient? Services { get; init; }
 
     /// <summary>Null if the node does not run apps.</summary>
     internal Apps.AppPlatform? Apps { get; init; }

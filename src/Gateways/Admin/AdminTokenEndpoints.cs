@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Gateways.Http;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Wire;
 

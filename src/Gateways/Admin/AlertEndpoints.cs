@@ -3,7 +3,6 @@ using QuilActors.Actors;
 using QuilActors.Actors.Services;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 
@@ -36,7 +35,7 @@ sealed class AlertEndpoints(AdminContext context) : ICommandPalette
     {
         var local = await context.Actors.Files.Ask<LocalTable>(new GetLocalTable(), context.AskTimeout);
         var current = local.Leader is null ? null : (await new TableClient(context.Actors.Files).ReadAsync()).View;
-        return new(new(current?.Rows ?? local.Rows?.Rows ?? Protocols.Os.Table.Rows.Empty, context.Services!.Account,
+        return new(new(current?.Rows ?? local.Rows?.Rows ?? Protocols.Raft.Rows.Empty, context.Services!.Account,
             null, RandomNumberGenerator.GetBytes, RowJson.Of));
     }
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.WebUtilities;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

@@ -1,7 +1,7 @@
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
@@ -31,8 +31,8 @@ static class AppRequests
         });
 
     /// <summary>The root key, limited by <see cref="DeployTokenRules"/> if the caller has a deploy token.</summary>
-    public static Signer Deployer(this HttpContext http)
-        => Signer.Deployer(AdminCaller.Of(http).Token?.App, AdminCaller.Of(http).Build);
+    public static AccessKeyOwner Deployer(this HttpContext http)
+        => AccessKeyOwner.Deployer(AdminCaller.Of(http).Token?.App, AdminCaller.Of(http).Build);
 
     /// <summary>The values of <see cref="AppRoutes.Project"/>; null if there are none.</summary>
     public static IReadOnlyList<string>? Project(HttpContext http) => http.Repeated(AppRoutes.Project) switch

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;

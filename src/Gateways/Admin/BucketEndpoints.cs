@@ -1,9 +1,10 @@
 using System.Text;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Admin;
 

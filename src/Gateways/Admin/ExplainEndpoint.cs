@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Ledger;
@@ -9,7 +9,7 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Streams the reward calculation of each frame as JSON Lines.</summary>
 sealed class ExplainEndpoint(AdminContext context)
 {
-    readonly EarningsDesk? _audit = EarningsDesk.Of(context.System);
+    readonly EarningsAuditor? _audit = EarningsAuditor.Of(context.System);
 
     public async Task HandleAsync(HttpContext http)
     {

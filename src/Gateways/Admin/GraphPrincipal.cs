@@ -1,12 +1,14 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Sparql;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>A request feature: the user who accesses graphs with an access key.</summary>
-sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId, Signer signer) : IGraphUser
+sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId, AccessKeyOwner signer) : IGraphUser
 {
     public string UserId => signer.UserId;
 
@@ -46,7 +48,7 @@ sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId
         };
     }
 
-    static async Task<Signer> FindAsync(AdminContext context, HttpContext http, string keyId)
+    static async Task<AccessKeyOwner> FindAsync(AdminContext context, HttpContext http, string keyId)
         => (context.Services is { } services ? await services.FindAsync(keyId, http.RequestAborted) : null)
             ?? throw NotInForce(http);
 

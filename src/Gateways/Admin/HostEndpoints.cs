@@ -2,7 +2,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Hosts;
 using QuilActors.Actors.Joining;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Wire;

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Joining;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 
 namespace QuilActors.Gateways.Admin;

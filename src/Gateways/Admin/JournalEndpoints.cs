@@ -1,7 +1,7 @@
 using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Http;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -11,12 +11,12 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     /// <summary>The longest line of an import: a 64 MiB snapshot in Base64, plus its other fields.</summary>
     const int LineBytesMax = 90 << 20;
 
-    readonly JournalDesk? _journal = JournalDesk.Of(context.System);
-    readonly SnapshotShelf? _snapshots = SnapshotShelf.Of(context.System);
+    readonly JournalAdmin? _journal = JournalAdmin.Of(context.System);
+    readonly SnapshotAdmin? _snapshots = SnapshotAdmin.Of(context.System);
 
-    JournalDesk Journal => _journal ?? throw AdminException.NotFound("this node has no journal");
+    JournalAdmin Journal => _journal ?? throw AdminException.NotFound("this node has no journal");
 
-    SnapshotShelf Snapshots => _snapshots ?? throw AdminException.NotFound("this node keeps no snapshots");
+    SnapshotAdmin Snapshots => _snapshots ?? throw AdminException.NotFound("this node keeps no snapshots");
 
     public string Name => "journal";
 

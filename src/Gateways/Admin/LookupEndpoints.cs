@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Oblivious;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Oblivious;
+using QuilActors.Protocols.Files.Oblivious;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;

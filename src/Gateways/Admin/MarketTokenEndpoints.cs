@@ -1,4 +1,4 @@
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Ledger;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Consensus;
@@ -17,15 +16,16 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
     public IReadOnlyList<AdminHandler> Handlers =>
     [
         MemberRoutes.List.Handle(_ => AnswerAsync(GetMembers.Instance)),
-        Aim(MemberRoutes.Join, MemberAim.Member),
-        Aim(MemberRoutes.Resume, MemberAim.Member),
-        Aim(MemberRoutes.Pause, MemberAim.Away),
-        Aim(MemberRoutes.Leave, MemberAim.Out),
+        Aim(MemberRoutes.Join, DesiredMembership.Member),
+        Aim(MemberRoutes.Resume, DesiredMembership.Member),
+        Aim(MemberRoutes.Pause, DesiredMembership.Away),
+        Aim(MemberRoutes.Leave, DesiredMembership.Out),
         MemberRoutes.Admit.Handle(AdmitAsync),
         MemberRoutes.Revoke.Handle(RevokeAsync),
     ];
 
-    AdminHandler Aim(AdminRoute<MembersView> route, MemberAim aim) => route.Handle(_ => AnswerAsync(new SetAim(aim)));
+    AdminHandler Aim(AdminRoute<MembersView> route, DesiredMembership aim)
+        => route.Handle(_ => AnswerAsync(new SetDesiredMembership(aim)));
 
     async Task<MembersView> AdmitAsync(HttpContext http)
     {
@@ -73,9 +73,9 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
         };
     }
 
-    async Task<MemberStanding> AskAsync(object question)
+    async Task<MembershipStatus> AskAsync(object question)
     {
-        var standing = await context.Actors.Consensus.Ask<MemberStanding>(question, context.AskTimeout);
+        var standing = await context.Actors.Consensus.Ask<MembershipStatus>(question, context.AskTimeout);
         return standing.Head > 0 || standing.Members.Count > 0 ? standing
             : throw new AdminException(
                 503, AdminErrors.Unavailable, "the node is still loading the chain", "try again in a second");

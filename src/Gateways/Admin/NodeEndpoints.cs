@@ -1,8 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
@@ -129,7 +130,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     }
 
     static string? VersionOf(HttpContext http) => http.Query(ObjectRoutes.Version) is not { } version ? null
-        : Protocols.Os.Versions.VersionIds.IsId(version) ? version
+        : Protocols.Files.Objects.VersionIds.IsId(version) ? version
         : throw AdminException.NotFound($"there is no version '{version}'", "see `quil fs versions`");
 
     static ListObjects KeysOf(HttpContext http) => new(

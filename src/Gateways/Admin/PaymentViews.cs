@@ -1,5 +1,5 @@
 using System.Globalization;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Orders;

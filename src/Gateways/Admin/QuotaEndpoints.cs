@@ -1,7 +1,7 @@
 using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Files.Quotas;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -5,7 +5,7 @@ using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Gateways.Admin;
@@ -39,7 +39,7 @@ sealed class RelayEndpoints(AdminContext context) : ICommandPalette
     {
         var (bucket, cancel) = (http.PathValue(RelayRoutes.Bucket), http.RequestAborted);
         var quota = new StorageQuota(bucket, "bucket", bucket, http.Number(RelayRoutes.Quota));
-        var settings = new RelaySettings(IsEnabled: true, http.Flag(RelayRoutes.Open),
+        var settings = new SpaceRelaySettings(IsEnabled: true, http.Flag(RelayRoutes.Open),
             http.Number(RelayRoutes.SpaceBytes), (int)http.Number(RelayRoutes.Creations));
         await Files.RequireWritableAsync(bucket, cancel);
         await Files.TryCreateBucketAsync(bucket, cancel);

@@ -7,11 +7,10 @@ using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Stripes;
-using Fields = QuilActors.Protocols.Comms.Fields;
+using Fields = QuilActors.Protocols.Wire.Fields;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
@@ -16,7 +16,7 @@ sealed class ServerSurvey(AdminContext context)
 
     public async Task<ServerView[]> RunAsync()
     {
-        var standing = await context.Actors.Consensus.Ask<MemberStanding>(GetMembers.Instance, context.AskTimeout);
+        var standing = await context.Actors.Consensus.Ask<MembershipStatus>(GetMembers.Instance, context.AskTimeout);
         if (standing.Members.Count == 0)
             throw new AdminException(503, AdminErrors.Unavailable, "the node is still loading the chain", "try again");
         var peers = await context.Actors.Net.Ask<PeerList>(new GetPeers(), context.AskTimeout);

@@ -1,8 +1,7 @@
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Admin;
@@ -27,7 +26,7 @@ sealed class ServiceEndpoints(ServicesClient? services, FilesClient files) : ICo
             audit.Input = input;
             var output = (service, action) is ("iam", AccessQuestion.Operation)
                 ? await new AccessExplainer(services!, files).ExplainAsync(input, http.RequestAborted)
-                : await services!.RunAsync(Signer.Root(""), service, action, "", input, http.RequestAborted);
+                : await services!.RunAsync(AccessKeyOwner.Root(""), service, action, "", input, http.RequestAborted);
             audit.Output = output;
             http.Response.ContentType = "application/json; charset=utf-8";
             http.Response.Headers.CacheControl = "no-store";

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Gateways.Http;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Http;
 

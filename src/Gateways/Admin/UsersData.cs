@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Actors;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Admin;
 

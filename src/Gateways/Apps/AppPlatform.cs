@@ -5,7 +5,7 @@ using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

@@ -5,7 +5,6 @@ using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;

@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Text;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;

@@ -4,7 +4,7 @@ using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Builds;

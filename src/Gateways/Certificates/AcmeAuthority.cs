@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Certificates;
 
 namespace QuilActors.Gateways.Certificates;

@@ -1,8 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Certificates;
 using QuilActors.Actors.Systems;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Wire;
 

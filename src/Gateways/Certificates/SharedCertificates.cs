@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Storage.Ports;
 

@@ -1,4 +1,6 @@
 using Akka.Streams.Dsl;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 
 namespace QuilActors.Gateways.Files;
 

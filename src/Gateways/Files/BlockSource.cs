@@ -1,3 +1,4 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Wire;
 

@@ -1,6 +1,7 @@
 using Akka.Streams.Dsl;
 using Akka.Util;
 using QuilActors.Actors;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Protocols.Wire;
 

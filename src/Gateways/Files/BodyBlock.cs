@@ -1,4 +1,5 @@
 using System.Buffers;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;

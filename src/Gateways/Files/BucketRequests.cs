@@ -1,3 +1,6 @@
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+
 namespace QuilActors.Gateways.Files;
 
 /// <summary>Bucket requests for which a missing or an existing bucket is no error.</summary>

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Files;
 
@@ -29,12 +29,12 @@ sealed class DataKeys(Func<ServicesClient?> services, string? caller = null)
     public const int ContextCharsMax = 1536;
 
     /// <summary>The principal for callers of the admin API.</summary>
-    public static Signer Root { get; } = Signer.Root("");
+    public static AccessKeyOwner Root { get; } = AccessKeyOwner.Root("");
 
     /// <summary>Adds a new data key and its envelope to the upload.</summary>
     /// <exception cref="Refusal">The key service refused to generate a data key.</exception>
     public async Task<BeginUpload> SealAsync(
-        Signer user, string keyId, BeginUpload begin, string context, CancellationToken cancel)
+        AccessKeyOwner user, string keyId, BeginUpload begin, string context, CancellationToken cancel)
     {
         var made = await CallAsync(user, "GenerateDataKey", new()
         {
@@ -48,7 +48,7 @@ sealed class DataKeys(Func<ServicesClient?> services, string? caller = null)
 
     /// <exception cref="Refusal">The key service refused to decrypt the data key.</exception>
     public async Task<DataKey> OpenAsync(
-        Signer user, KmsEnvelope named, (string Bucket, string Key) target, CancellationToken cancel)
+        AccessKeyOwner user, KmsEnvelope named, (string Bucket, string Key) target, CancellationToken cancel)
         => KeyIn(await CallAsync(user, "Decrypt", new()
         {
             ["KeyId"] = named.Arn,
@@ -90,7 +90,7 @@ sealed class DataKeys(Func<ServicesClient?> services, string? caller = null)
         return context;
     }
 
-    async Task<JsonNode> CallAsync(Signer user, string action, JsonObject input, CancellationToken cancel)
+    async Task<JsonNode> CallAsync(AccessKeyOwner user, string action, JsonObject input, CancellationToken cancel)
     {
         try
         {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
+using QuilActors.Actors.Contracts;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Gateways.Files;

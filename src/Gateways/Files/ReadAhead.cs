@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using QuilActors.Actors.Files;
 
 namespace QuilActors.Gateways.Files;
 

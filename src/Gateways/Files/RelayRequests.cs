@@ -1,5 +1,5 @@
 using QuilActors.Actors.Spaces;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Files;
 

@@ -1,5 +1,3 @@
-using QuilActors.Gateways.S3;
-
 namespace QuilActors.Gateways.Http;
 
 /// <summary>Admission control: a limited number of requests run, some more are queued, and the rest are rejected.

@@ -1,4 +1,6 @@
-namespace QuilActors.Gateways.S3;
+using QuilActors.Actors.Files;
+
+namespace QuilActors.Gateways.Http;
 
 /// <summary>How many requests run at once. While the node lags, all are halved.</summary>
 sealed record AdmissionLimits

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Audit;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Http;
 

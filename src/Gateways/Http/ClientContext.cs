@@ -1,8 +1,7 @@
 using System.Net;
 using QuilActors.Gateways.Http1;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Http;
@@ -27,7 +26,7 @@ static class ClientContext
     };
 
     /// <summary>The signer as the maker of this request.</summary>
-    public static Signer From(this Signer signer, HttpContext http, Account account, TimeProvider time)
+    public static AccessKeyOwner From(this AccessKeyOwner signer, HttpContext http, Account account, TimeProvider time)
         => signer.From(account.Number, Of(http), () => time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>The client's address and transport. They are those of the connection, unless another machine of the

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 
 namespace QuilActors.Gateways.Http;
 

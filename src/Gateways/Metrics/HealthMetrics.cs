@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Actors;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.Gateways.Metrics;

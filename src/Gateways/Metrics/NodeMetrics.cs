@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Gateways.Metrics;

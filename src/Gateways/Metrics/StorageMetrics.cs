@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 
 namespace QuilActors.Gateways.Metrics;
 

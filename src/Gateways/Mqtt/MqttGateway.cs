@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using QuilActors.Actors.Audit;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services;
 

@@ -3,10 +3,8 @@ using System.Net.WebSockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using QuilActors.Actors.Audit;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Mqtt;
 

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Xml;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

@@ -1,6 +1,6 @@
 using System.Xml;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

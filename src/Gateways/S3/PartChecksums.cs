@@ -1,3 +1,4 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.S3;

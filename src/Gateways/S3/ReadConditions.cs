@@ -1,4 +1,5 @@
 using Microsoft.Net.Http.Headers;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Wire;
 

@@ -1,8 +1,6 @@
 using QuilActors.Gateways.Http;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.S3;
@@ -12,7 +10,7 @@ sealed class S3Authentication(S3Settings settings, IAccessKeys rootKeys, Func<Se
 {
     /// <param name="claim">The request's Signature Version 4, if it has one and there are users.</param>
     /// <returns>The user is null for the root key. After a failure, the other values have no meaning.</returns>
-    public async ValueTask<(AuthFailure? Failure, Signer? User, Authenticated? Signed)> CheckAsync(
+    public async ValueTask<(AuthFailure? Failure, AccessKeyOwner? User, Authenticated? Signed)> CheckAsync(
         S3Request request, Claim? claim)
     {
         var isInSandbox = ClientContext.IsSandbox(request.Http);
@@ -50,7 +48,7 @@ sealed class S3Authentication(S3Settings settings, IAccessKeys rootKeys, Func<Se
 
     /// <returns>The key is null for an anonymous form.</returns>
     /// <exception cref="S3Exception">The signature is not valid.</exception>
-    public async Task<(string? KeyId, Signer? User)> CheckFormAsync(
+    public async Task<(string? KeyId, AccessKeyOwner? User)> CheckFormAsync(
         IReadOnlyDictionary<string, string> fields, CancellationToken cancel)
     {
         if (settings.AcceptsSignatureV2 && fields.TryGetValue(SignatureV2.KeyField, out var keyId))
@@ -78,9 +76,9 @@ sealed class S3Authentication(S3Settings settings, IAccessKeys rootKeys, Func<Se
         => request.Bucket.Length > 0 && PercentEncoding.TryDecode(request.Signed.Path, out var path)
             && path == "/" + request.Key ? request.Bucket : null;
 
-    KeySecret? KeyOf(Signer? user, string id) => user is null ? KeySecret.Of(rootKeys, id) : KeySecret.Of(user);
+    KeySecret? KeyOf(AccessKeyOwner? user, string id) => user is null ? KeySecret.Of(rootKeys, id) : KeySecret.Of(user);
 
-    async ValueTask<Signer?> FindUserAsync(string keyId, CancellationToken cancel, bool isInSandbox = false)
+    async ValueTask<AccessKeyOwner?> FindUserAsync(string keyId, CancellationToken cancel, bool isInSandbox = false)
     {
         try
         {

@@ -1,17 +1,17 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Files.Buckets;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
@@ -210,7 +210,7 @@ sealed class S3BucketSettings(S3Settings gateway, FilesClient files, Func<Servic
     }
 
     /// <summary>As in S3, a queue gets a test event, and a function only has to exist.</summary>
-    static async Task TestAsync(S3Request request, ServicesClient client, Signer user, Notification rule)
+    static async Task TestAsync(S3Request request, ServicesClient client, AccessKeyOwner user, Notification rule)
     {
         var test = new JsonObject
         {

@@ -1,7 +1,8 @@
 using System.Globalization;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.S3;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 
 namespace QuilActors.Gateways.S3;

@@ -1,7 +1,8 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Files.Buckets;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

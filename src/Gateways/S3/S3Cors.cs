@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
 

@@ -1,7 +1,8 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.S3;
 
@@ -94,7 +95,7 @@ sealed class S3Encryption(DataKeys keys)
             : begin with { Metadata = begin.Metadata.Append(new(BucketKeyNote, "true")).ToDictionary() };
     }
 
-    static Signer UserOf(S3Request request) => request.IsAnonymous
+    static AccessKeyOwner UserOf(S3Request request) => request.IsAnonymous
         ? throw new S3Exception(S3Error.Denied("an object encrypted with a KMS key requires a signed request"))
         : request.Caller(via: "s3");
 }

@@ -1,6 +1,7 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.S3;
 

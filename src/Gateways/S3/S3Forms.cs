@@ -1,8 +1,8 @@
 using System.Text;
 using Microsoft.AspNetCore.WebUtilities;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.S3;
 

@@ -8,7 +8,7 @@ using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Xml;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

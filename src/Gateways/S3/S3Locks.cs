@@ -1,8 +1,9 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 

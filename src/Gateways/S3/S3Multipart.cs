@@ -1,4 +1,5 @@
 using System.Xml;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Wire;

@@ -1,5 +1,5 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.S3;

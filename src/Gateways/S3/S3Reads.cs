@@ -1,4 +1,5 @@
 using System.Globalization;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 
 namespace QuilActors.Gateways.S3;
@@ -10,7 +11,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
 
     public async Task GetAsync(S3Request request)
     {
-        if (request.Signed.Header(S3Encryption.Header) == Protocols.Os.Buckets.DefaultEncryption.Named)
+        if (request.Signed.Header(S3Encryption.Header) == Protocols.Files.Buckets.DefaultEncryption.Named)
             throw new S3Exception(S3Error.InvalidArgument($"{S3Encryption.Header} is only valid on uploads"));
         var info = await FindAsync(request);
         var part = request.Number("partNumber", 1, FilesLimits.PartsMax, 0);

@@ -1,12 +1,12 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
@@ -17,7 +17,7 @@ sealed record S3Request(
     : AwsRequest(Http, Signed, Query)
 {
     /// <summary>The user whose policies apply; null for the root key.</summary>
-    public Signer? User { get; init; }
+    public AccessKeyOwner? User { get; init; }
 
     /// <summary>Nobody signed it.</summary>
     public bool IsAnonymous { get; init; }
@@ -56,7 +56,7 @@ sealed record S3Request(
 
     /// <summary>The user or the root key, with the context of this request.</summary>
     /// <param name="via">Set for a call that S3 makes to another service.</param>
-    public Signer Caller(string? via = null) => (User ?? Signer.Root("")).From(Account,
+    public AccessKeyOwner Caller(string? via = null) => (User ?? AccessKeyOwner.Root("")).From(Account,
         via is null ? ClientContext.Of(Http) : ClientContext.Of(Http) with { Via = via }, () => Now.UnixMilliseconds);
 
     public string Item(string name) => Query.GetValueOrDefault(name, "");

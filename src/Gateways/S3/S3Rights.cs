@@ -1,6 +1,7 @@
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -28,7 +29,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
         if (request.Bucket.Length > 0 && operation != "CreateBucket")
         {
             var mayLag = !request.IsAnonymous && request.Bucket != AppNames.Bucket
-                && OwnRuling(request, request.Action) == Ruling.Allow;
+                && OwnDecision(request, request.Action) == PolicyDecision.Allow;
             var rules = RulesAsync(request, mayLag);
             // A member that lags forwards both reads, which then share one round trip.
             var head = mayLag && operation is "GetObject" or "HeadObject" ? HeadAsync(request) : null;
@@ -75,7 +76,8 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
                 Require(request, request.Action, info);
             return info;
         }
-        catch (FilesException absent) when (IsAbsent(absent) && OwnRuling(request, request.Action) != Ruling.Allow
+        catch (FilesException absent) when (IsAbsent(absent)
+            && OwnDecision(request, request.Action) != PolicyDecision.Allow
             && !Allows(request with { Key = "", Query = new Dictionary<string, string> { ["prefix"] = request.Key } },
                 "ListBucket"))
         {
@@ -102,7 +104,7 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
     /// <exception cref="S3Exception">A policy denies it.</exception>
     public static void RequireNotDenied(S3Request request, string action, ObjectInfo? info = null)
     {
-        if (Decide(request, action, info).Ruling == Ruling.Deny)
+        if (Decide(request, action, info).Result == PolicyDecision.Deny)
             throw Denied(request, action);
     }
 
@@ -156,8 +158,8 @@ sealed class S3Rights(FilesClient files, DataKeys dataKeys)
     static string ResourceOf(S3Request request)
         => BucketPolicy.ArnOf(request.Bucket.Length == 0 ? "*" : request.Bucket, request.Key);
 
-    static Ruling OwnRuling(S3Request request, string action) => request.IsAnonymous ? Ruling.Silent
-        : request.User is null ? Ruling.Allow : PolicyEngine.JudgeOwn(AccessOf(request, action, null)).Ruling;
+    static PolicyDecision OwnDecision(S3Request request, string action) => request.IsAnonymous ? PolicyDecision.Silent
+        : request.User is null ? PolicyDecision.Allow : PolicyEngine.JudgeOwn(AccessOf(request, action, null)).Result;
 
     static S3Exception Denied(S3Request request, string action) => new(S3Error.Denied(
         request.IsAnonymous ? "the request is not signed, and no policy of the bucket allows it"

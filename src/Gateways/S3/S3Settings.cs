@@ -1,4 +1,6 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;

@@ -1,3 +1,4 @@
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Services.Access;
 

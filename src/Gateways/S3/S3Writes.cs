@@ -1,9 +1,10 @@
 using System.Xml;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

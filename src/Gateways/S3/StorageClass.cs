@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Gateways.S3;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Services;
 

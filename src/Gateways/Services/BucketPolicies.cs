@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Services;
@@ -24,7 +23,7 @@ static class BucketPolicies
 
     /// <inheritdoc cref="QueuePolicies.RequireEventsNotDenied"/>
     public static async Task RequireEventsAsync(
-        ServicesClient services, Signer user, string bucket, string queueArn, CancellationToken cancel)
+        ServicesClient services, AccessKeyOwner user, string bucket, string queueArn, CancellationToken cancel)
     {
         var input = Answer.Utf8(new JsonObject { ["Queue"] = queueArn, ["Bucket"] = BucketPolicy.ArnOf(bucket) });
         var answer = await services.AskAsync(

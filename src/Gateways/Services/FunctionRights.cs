@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
@@ -26,10 +24,10 @@ static class FunctionRights
         var resource = request.Resource;
         var keys = FunctionPermissions.KeysOf(request.Action).Or(request.Keys);
         if (request.Action == FunctionPermissions.UrlAction && PolicyEngine.JudgeOwn(
-            request with { Action = FunctionArn.InvokeAction, Keys = keys }) is { Ruling: Ruling.Deny } denied)
+            request with { Action = FunctionArn.InvokeAction, Keys = keys }) is { Result: PolicyDecision.Deny } denied)
             return denied;
         request = request with { Keys = keys.For(request.Action) };
-        if (PolicyEngine.JudgeOwn(request) is { Ruling: not Ruling.Silent } own)
+        if (PolicyEngine.JudgeOwn(request) is { Result: not PolicyDecision.Silent } own)
             return own;
         var answer = await services.AskAsync(Call.Of(
             FunctionService.Service, FunctionService.ExportPermissions, new() { ["FunctionName"] = resource }), cancel);

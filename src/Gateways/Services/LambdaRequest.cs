@@ -1,12 +1,11 @@
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Services;
 
 /// <summary>An authenticated request to the Lambda API.</summary>
-sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, byte[] body)
+sealed class LambdaRequest(AwsRequest request, LambdaRoute route, AccessKeyOwner user, byte[] body)
 {
     public const string TooLarge = "RequestTooLargeException", Throttled = "TooManyRequestsException";
 
@@ -14,7 +13,7 @@ sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, b
 
     public LambdaRoute Route => route;
 
-    public Signer User => user;
+    public AccessKeyOwner User => user;
 
     public byte[] Body => body;
 
@@ -45,7 +44,7 @@ sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, b
     /// <summary>For a secondary action, which needs no Allow of its own.</summary>
     public void RequireNotDenied(string action, string resource)
     {
-        if (user.Judge("lambda:" + action, resource) == Ruling.Deny)
+        if (user.Judge("lambda:" + action, resource) == PolicyDecision.Deny)
             throw new Refusal(Refusal.Denied, Policy.Denial(user.User, "lambda:" + action, resource));
     }
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Services;
 

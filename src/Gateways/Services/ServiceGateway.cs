@@ -5,8 +5,8 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Services;
@@ -129,8 +129,8 @@ sealed class ServiceGateway(
         return bytes <= SmallBytesMax ? _small : route is null ? _large : bytes > LargeBytesMax ? _code : _payloads;
     }
 
-    async ValueTask<Signer> FindSignerAsync(HttpContext http, string keyId)
-        => rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
+    async ValueTask<AccessKeyOwner> FindSignerAsync(HttpContext http, string keyId)
+        => rootKeys.Secret(keyId) is { } secret ? AccessKeyOwner.Root(secret)
             : await services.FindAsync(keyId, http.RequestAborted, ClientContext.IsSandbox(http))
                 ?? throw RefusalOf(KeySecret.Unknown(keyId));
 }

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.SigV4;
@@ -13,7 +12,7 @@ sealed class KeySecret(string secret, string token = "")
 
     public bool IsTemporary => token.Length > 0;
 
-    public static KeySecret Of(Signer signer) => new(signer.Secret, signer.Token);
+    public static KeySecret Of(AccessKeyOwner signer) => new(signer.Secret, signer.Token);
 
     public static KeySecret? Of(IAccessKeys keys, string id) => keys.Secret(id) is { } found ? new(found) : null;
 

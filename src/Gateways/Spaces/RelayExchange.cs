@@ -3,7 +3,7 @@ using System.Net;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Gateways.Spaces;

@@ -1,15 +1,15 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Spaces;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.S3;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 

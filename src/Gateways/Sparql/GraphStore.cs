@@ -1,8 +1,8 @@
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Sparql;
 
@@ -15,7 +15,7 @@ static class GraphStore
     /// <summary>The limit for formats that are parsed into a tree, which takes dozens of times their size.</summary>
     const int TreeBytesMax = 4 << 20;
 
-    public static async Task<RequestDelegate> GetAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
+    public static async Task<RequestDelegate> GetAsync(HttpContext http, GraphDatabase graphs, QueryContext turn)
     {
         var call = new SparqlCall(http);
         var (graph, budget) = (GraphOf(call), call.Begin(turn).Budget);
@@ -39,7 +39,7 @@ static class GraphStore
 
     /// <summary>POST adds to a graph, or replaces what it says of the subjects of the body; PUT replaces it.
     /// </summary>
-    public static async Task<RequestDelegate> StoreAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
+    public static async Task<RequestDelegate> StoreAsync(HttpContext http, GraphDatabase graphs, QueryContext turn)
     {
         var (call, replaces) = (new SparqlCall(http), HttpMethods.IsPut(http.Request.Method));
         var (graph, request) = (GraphOf(call) ?? (replaces ? throw NoneNamed() : null), call.Begin(turn));
@@ -75,7 +75,7 @@ static class GraphStore
         return SparqlEndpoints.Tell(stored, isNew && stored.Inserted > 0 ? 201 : 200);
     }
 
-    public static async Task<RequestDelegate> DeleteAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
+    public static async Task<RequestDelegate> DeleteAsync(HttpContext http, GraphDatabase graphs, QueryContext turn)
     {
         var call = new SparqlCall(http);
         var (graph, budget) = (GraphOf(call) ?? throw NoneNamed(), call.Begin(turn).Budget);

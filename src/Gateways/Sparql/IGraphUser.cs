@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Files.Buckets;
 
 namespace QuilActors.Gateways.Sparql;
 

@@ -7,7 +7,7 @@ namespace QuilActors.Gateways.Sparql;
 /// <summary>Carries the binary messages of oblivious lookups in a graph.</summary>
 static class ObliviousLookup
 {
-    public static async Task<RequestDelegate> ExchangeAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
+    public static async Task<RequestDelegate> ExchangeAsync(HttpContext http, GraphDatabase graphs, QueryContext turn)
     {
         var call = new SparqlCall(http);
         var scope = LookupScope.Parse(call[GraphRoutes.LookupGraph], call[GraphRoutes.Store]);

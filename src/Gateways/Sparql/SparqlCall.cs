@@ -4,9 +4,8 @@ using System.Text;
 using Microsoft.Net.Http.Headers;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
-using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Gateways.Sparql;
 
@@ -73,7 +72,7 @@ sealed class SparqlCall
         => Dataset.Of(Graphs(merged.Name), Graphs(named.Name));
 
     /// <summary>There is no default base IRI: using the node's URL would give different IRIs on each node.</summary>
-    public SparqlRequest Begin(GraphTurn turn, Dataset? dataset = null) => turn.Request(
+    public SparqlRequest Begin(QueryContext turn, Dataset? dataset = null) => turn.Request(
         this[GraphRoutes.BaseIri] is { Length: > 0 } iri ? Iris.Named(iri).Text : null, dataset,
         this[GraphRoutes.Timeout] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds) && seconds > 0

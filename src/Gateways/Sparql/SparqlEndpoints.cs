@@ -1,15 +1,15 @@
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Sparql;
 
 /// <summary>Handles a request while holding a query slot. The result sends the response after the slot is
 /// released.</summary>
-delegate Task<RequestDelegate> GraphHandler(HttpContext http, GraphDatabase graphs, GraphTurn turn);
+delegate Task<RequestDelegate> GraphHandler(HttpContext http, GraphDatabase graphs, QueryContext turn);
 
 /// <summary>The SPARQL 1.1 Protocol, and the routes of <see cref="GraphStore"/>.</summary>
 /// <param name="database">Null where the node has none.</param>
@@ -35,7 +35,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
     public static RequestDelegate Tell(Stored stored, int status = 200) => http => AdminReply.JsonAsync(
         http, new StoredView(stored.Inserted, stored.Deleted), GraphRoutes.Update.Response, status);
 
-    static async Task<RequestDelegate> AnswerAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
+    static async Task<RequestDelegate> AnswerAsync(HttpContext http, GraphDatabase graphs, QueryContext turn)
     {
         var (call, isPost) = (new SparqlCall(http), HttpMethods.IsPost(http.Request.Method));
         if (isPost)
@@ -51,10 +51,11 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         };
     }
 
-    static async Task<BufferedResponse> QueryAsync(string text, SparqlCall call, GraphDatabase graphs, GraphTurn turn)
+    static async Task<BufferedResponse> QueryAsync(
+        string text, SparqlCall call, GraphDatabase graphs, QueryContext turn)
     {
         var request = call.Begin(turn, call.DatasetBy(GraphRoutes.DefaultGraphUri, GraphRoutes.NamedGraphUri));
-        var query = await turn.ComputeAsync(() => new Query(text, request));
+        var query = await turn.ComputeAsync(() => new ParsedQuery(text, request));
         var explain = call[GraphRoutes.Explain]?.ToLowerInvariant();
         var format = explain is null or "0" or "false" ? call.Choose(query.Formats) : null;
         return await turn.ReadAsync(stored => Answer(ServiceSource.Beside(stored, graphs.Services, request.Budget)));
@@ -65,7 +66,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
             : BufferedResponse.Of(graphs.Folder, format.MediaTypes[0], output => query.Write(source, format, output));
     }
 
-    static async Task<Stored> UpdateAsync(string text, SparqlCall call, GraphTurn turn)
+    static async Task<Stored> UpdateAsync(string text, SparqlCall call, QueryContext turn)
     {
         if (call[GraphRoutes.Explain] is not null)
             throw AdminException.BadRequest("an update has no plan to show; explain its WHERE clause in a SELECT");

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Market;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

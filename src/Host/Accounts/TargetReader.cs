@@ -32,7 +32,7 @@ sealed class TargetReader(BackupTarget target, Func<Task<byte[]>> readPhrase, Ca
     {
         var backup = await reader.OpenAsync(id);
         (backup.Skips, backup.Progress) = (skips, progress);
-        await (home is null ? backup.VerifyAsync() : RestoreHost.RunAsync(backup, home));
+        await (home is null ? backup.VerifyAsync() : RestoreRunner.RunAsync(backup, home));
         return backup.View;
     });
 

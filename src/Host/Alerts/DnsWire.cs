@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Alerts;

@@ -3,8 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using QuilActors.Crypto.Net;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Services.Alerts;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Alerts;
 

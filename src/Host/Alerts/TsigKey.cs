@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Wire;
 

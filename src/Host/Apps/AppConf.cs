@@ -1,6 +1,6 @@
 using QuilActors.Gateways.Apps;
 using QuilActors.Hocon;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Host.Apps;

@@ -1,7 +1,7 @@
 using QuilActors.Hocon;
-using QuilActors.Protocols.Os.Schedules;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Host.Apps;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Gateways.Builds;
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 

@@ -1,5 +1,5 @@
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Host.Apps;
@@ -33,23 +33,23 @@ sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform
         => await (await platform).Events.SendAsync(app, message, timeout, cancel);
 
     public async Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
         Func<int, byte[]>? allocate = null)
         => await (await platform).Objects.GetAsync(user, bucket, key, bytesMax, cancel, allocate);
 
     public async Task<ReadOnlyMemory<byte>> GetRangeAsync(
-        Signer user, string bucket, string key, int from, int length, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string key, int from, int length, CancellationToken cancel)
         => await (await platform).Objects.GetRangeAsync(user, bucket, key, from, length, cancel);
 
     public async Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel)
         => await (await platform).Objects.PutAsync(user, bucket, key, content, onlyIfAbsent, cancel);
 
     public async Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
         => await (await platform).Objects.ListAsync(user, bucket, prefix, after, cancel);
 
-    public async Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+    public async Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
         => await (await platform).Objects.DeleteAsync(user, bucket, key, cancel);
 }

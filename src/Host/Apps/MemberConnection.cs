@@ -4,8 +4,8 @@ using QuilActors.Actors.Apps;
 using QuilActors.Actors.Net;
 using QuilActors.Gateways.Http1;
 using QuilActors.Host.Net;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Ports;
 

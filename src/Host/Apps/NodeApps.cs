@@ -9,7 +9,7 @@ using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Sandbox;
 using QuilActors.Storage.Blobs;

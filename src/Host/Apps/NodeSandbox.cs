@@ -1,7 +1,7 @@
 using System.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 using QuilActors.Sandbox.Volumes;

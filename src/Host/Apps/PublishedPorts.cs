@@ -2,7 +2,7 @@ using System.Net;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Tunnels;
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;
 

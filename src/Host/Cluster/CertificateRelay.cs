@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using QuilActors.Gateways.Services;
+using QuilActors.Gateways;
 using QuilActors.Protocols.Machines;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Certificates;
 
 namespace QuilActors.Host.Cluster;
@@ -18,7 +18,7 @@ sealed class CertificateRelay(ClusterView view, ClusterCertificate certificate) 
         ConnectCallback = (to, cancel)
             => MachineStream.ConnectAsync(to.DnsEndPoint, certificate, MachineStream.Certificates, cancel),
     })
-    { Timeout = Desk.AnswerWaitMax };
+    { Timeout = RequestRouter.AnswerWaitMax };
 
     /// <summary>Null unless this machine runs the node.</summary>
     public ServicesClient? Table { get; set; }

@@ -54,7 +54,7 @@ sealed class MachineCluster : IAsyncDisposable
     readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Task _running;
     volatile ActorSystem _system;
-    volatile ShardHomes _homes;
+    volatile ShardAllocation _homes;
     volatile MachineShards? _shards;
     long _refused = -RefusalsEvery;
 
@@ -75,7 +75,7 @@ sealed class MachineCluster : IAsyncDisposable
         _hasDatabase = side is not null;
         _strategy = StrategyOf(_hasDatabase);
         _system = Start();
-        _homes = new ShardHomes(_system);
+        _homes = new ShardAllocation(_system);
         _running = RunAsync(_system);
     }
 
@@ -163,7 +163,7 @@ sealed class MachineCluster : IAsyncDisposable
         if (Workers(system).MinBy(static one => one.Load) is not { } worker)
             return null;
         var address = MachineSystem.AddressOf(system, worker);
-        return system.ActorOf(NodeProps.Of(() => new ProofErrand(address, start, owner)));
+        return system.ActorOf(NodeProps.Of(() => new RemoteProofJob(address, start, owner)));
     }
 
     /// <summary>Verifies a proof on the next worker in rotation; see
@@ -210,7 +210,7 @@ sealed class MachineCluster : IAsyncDisposable
     {
         var system = _system;
         return system.ActorSelection(
-            new RootActorPath(MachineSystem.AddressOf(system, worker)) / "user" / CheckServant.Name);
+            new RootActorPath(MachineSystem.AddressOf(system, worker)) / "user" / VerificationWorker.Name);
     }
 
     Machine[] Workers(ActorSystem system) => system.WhenTerminated.IsCompleted ? [] : [.. View.Now.Workers];
@@ -311,7 +311,7 @@ sealed class MachineCluster : IAsyncDisposable
             View.Tell(ClusterState.Alone);
             _log.Info("this machine was removed from the cluster and is rejoining it");
             _system = system = Start();
-            _homes = new ShardHomes(system);
+            _homes = new ShardAllocation(system);
         }
     }
 
@@ -325,7 +325,7 @@ sealed class MachineCluster : IAsyncDisposable
         system.LogTo(new MachineLog(_log));
         var ports = new MachinePorts { Self = _self.Now, Tell = Tell, Leave = () => _told.TrySetResult() };
         system.ActorOf(NodeProps.Of(() => new MachinesActor(ports)), MachinesActor.Name);
-        system.ActorOf(NodeProps.Of(() => new LineDoor(Take)), LineDoor.Name);
+        system.ActorOf(NodeProps.Of(() => new ShardChannelListener(Take)), ShardChannelListener.Name);
         foreach (var (name, props) in _workerActors)
             system.ActorOf(props, name);
         return system;

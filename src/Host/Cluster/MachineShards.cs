@@ -6,11 +6,11 @@ using QuilActors.Actors.Systems;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Machines;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Lsm;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
-using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host.Cluster;
 
@@ -38,7 +38,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         Task<IActorRef>? hall = null;
         lock (_gate)
         {
-            if (!_isLeaving && wanted.Words == ShardHall.Words && wanted.Epoch >= _epoch)
+            if (!_isLeaving && wanted.Words == RemoteShardSupervisor.Words && wanted.Epoch >= _epoch)
             {
                 Follow(wanted.Epoch);
                 if (_supervisor is null or { IsFaulted: true })
@@ -71,7 +71,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         try
         {
             var hall = await starting;
-            await hall.Ask<HallLeft>(new LeaveHall(), LeaveMax);
+            await hall.Ask<ShardsHandedOff>(new HandOffShards(), LeaveMax);
         }
         catch (Exception e) when (e is AskTimeoutException or SetupException or JournalFaultException)
         {
@@ -91,7 +91,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
             _work.Run(() => ClearAsync(hall));
     }
 
-    static async Task ClearAsync(Task<IActorRef> hall) => (await hall).Tell(new ClearHall());
+    static async Task ClearAsync(Task<IActorRef> hall) => (await hall).Tell(new StopRemoteShards());
 
     async Task RunShardAsync(Task<IActorRef> starting, uint shard, IActorRef line)
     {
@@ -126,9 +126,9 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         system.LogTo(new MachineLog(log));
         NodeSupervisor.RegisterCodecs(system);
         var shards = ShardSettings.Of(identity, genesis, blobs, new ReportedLeases(leases, self));
-        return system.ActorOf(ShardHall.Props(shards with
+        return system.ActorOf(RemoteShardSupervisor.Props(shards with
         {
-            Shelves = ShelfFolder.In(settings.Node.Data, storageKey),
+            Shelves = LsmFolder.In(settings.Node.Data, storageKey),
             Indexes = DataFolder.OpenIndexes(settings.Node.Data, storageKey),
         }), "shards");
     }

@@ -7,7 +7,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Runs each shard on its home, the machine that Cluster Sharding allocates (<see cref="ShardHomes"/>). A
+/// <summary>Runs each shard on its home, the machine that Cluster Sharding allocates (<see cref="ShardAllocation"/>). A
 /// failed machine's shards are reallocated only after it is removed, and run on the leader until then. Wherever a shard
 /// runs, its database lease fences its writes.</summary>
 sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
@@ -29,7 +29,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     readonly Lock _gate = new();
     readonly IShardPlacement _own;
     readonly ClusterView _view;
-    readonly Func<ShardHomes> _homes;
+    readonly Func<ShardAllocation> _homes;
     readonly long _epoch;
     readonly ShardPlacement _first;
     readonly Dictionary<int, Place> _places = [];
@@ -42,7 +42,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     /// <param name="epoch">The epoch of the node's lease.</param>
     /// <param name="homes">Returns the current instance, which changes when this machine rejoins.</param>
     public SpreadPlacement(
-        IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch, Func<ShardHomes> homes)
+        IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch, Func<ShardAllocation> homes)
     {
         (_own, _view, _epoch, _homes, _first) = (own, view, epoch, homes, shards);
         // A machine that still reports an epoch was killed, or does not know yet that it no longer leads.
@@ -109,7 +109,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         var begun = new TaskCompletionSource<IActorRef>();
         var taken = new TaskCompletionSource<long?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lost = new CancellationTokenSource();
-        _homes().Open(machine, new ShardWanted((uint)shard.Number, _epoch, ShardHall.Words), new LineEvents
+        _homes().Open(machine, new ShardWanted((uint)shard.Number, _epoch, RemoteShardSupervisor.Words), new LineEvents
         {
             Begun = begun.SetResult,
             Taken = epoch => taken.TrySetResult(epoch),

@@ -5,6 +5,7 @@ using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host.Cluster;
 
 /// <summary>Delegates VDF verification to the cluster's workers.</summary>
-/// <param name="servantOf">The <see cref="CheckServant"/> of a machine.</param>
+/// <param name="servantOf">The <see cref="VerificationWorker"/> of a machine.</param>
 sealed class WorkerChecks(Func<Machine, ActorSelection> servantOf)
 {
     /// <summary>The timeout for a worker, after which the proof is verified locally.</summary>

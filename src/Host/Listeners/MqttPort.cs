@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Mqtt;
-using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Listeners;

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Comms;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms;
 using QuilActors.Storage.Journal;
 

@@ -4,7 +4,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Transport;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Host.Net;
 

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
-using QuilActors.Storage.Ports;
+using QuilActors.Query.Ports;
 
 namespace QuilActors.Host.Scheduling;
 

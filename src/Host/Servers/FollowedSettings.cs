@@ -47,7 +47,7 @@ sealed class FollowedSettings(SettingsSync sync, string server) : IAsyncDisposab
         => _started.SetResult(
             _follower = KeptWorker.Start(system, SettingsFollower.Props(sync, restart), SettingsFollower.Name));
 
-    /// <exception cref="Protocols.Os.Services.Refusal">A pair is not valid, or the table is unavailable.</exception>
+    /// <exception cref="Protocols.Services.Refusal">A pair is not valid, or the table is unavailable.</exception>
     public async Task ChangeAsync(IReadOnlyList<string> pairs, CancellationToken cancel)
     {
         var follower = await _started.Task.WaitAsync(cancel);

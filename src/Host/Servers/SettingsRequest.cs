@@ -1,5 +1,5 @@
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Host.Servers;
 

@@ -1,4 +1,5 @@
-using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Ports;
 using QuilActors.Hocon;
 using QuilActors.Protocols.Comms.Mix;
 

@@ -1,6 +1,4 @@
 using System.Net;
-using QuilActors.Actors.Comms;
-using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Topics;
@@ -169,7 +167,7 @@ sealed record FilesSettings(GarbageSettings Gc)
     internal ScrubSettings Scrub { get; init; } = new();
 }
 
-/// <inheritdoc cref="Actors.Os.FilesQuota"/>
+/// <inheritdoc cref="Actors.Ports.FilesQuota"/>
 sealed record QuotaSettings(long? Bytes, long? Objects);
 
 /// <param name="Grace">How long blocks of deleted and overwritten objects are kept for running downloads.</param>
@@ -212,7 +210,7 @@ sealed record TlsSettings(
 /// <param name="TlsListen">MQTT over TLS with the gateway's certificate; null disables it.</param>
 sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null)
 {
-    internal int SubscriptionsMax { get; init; } = Protocols.Os.Mqtt.MqttLimits.SubscriptionsMax;
+    internal int SubscriptionsMax { get; init; } = Protocols.Services.Mqtt.MqttLimits.SubscriptionsMax;
 }
 
 /// <param name="Socket">Absolute path of the unix socket, mode 0600.</param>

@@ -1,6 +1,6 @@
 using System.Net;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Hocon;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
@@ -218,7 +218,7 @@ static class SettingsLoader
             TrustedProxies = [.. ReadProxies(c, problems)],
             Domain = AppsReader.Domain(c, problems, "s3.example"),
         };
-        if (settings.Region is { } region && !Protocols.Os.Services.Input.IsName(region, 64, "-_"))
+        if (settings.Region is { } region && !Protocols.Services.Input.IsName(region, 64, "-_"))
             problems.Add($"{c.FullPath}.region", $"'{region}' must be a name such as eu-central-1, or null");
         c.Done();
         return settings;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Actors;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 

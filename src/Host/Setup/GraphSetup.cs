@@ -7,10 +7,10 @@ using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Storage.Events;
+using QuilActors.Protocols.Services;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Host.Setup;
 

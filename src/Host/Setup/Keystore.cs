@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;

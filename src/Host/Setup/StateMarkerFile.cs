@@ -16,7 +16,7 @@ sealed class StateMarkerFile : IStateMarkerStore
     public const string MarkerName = "state.marker", SealName = "state.seal";
 
     const byte Version = 1;
-    const int MarkerBytes = 1 + StateStamp.Bytes + 1;
+    const int MarkerBytes = 1 + RollbackCounter.Bytes + 1;
 
     readonly string _path;
     volatile Func<Task>? _settleRestore;
@@ -31,7 +31,7 @@ sealed class StateMarkerFile : IStateMarkerStore
             return;
         var reader = new CanonicalReader(File.ReadAllBytes(_path));
         if (reader.U8() == Version)
-            Marker = new StateMarker(StateStamp.Read(ref reader), reader.Flag());
+            Marker = new StateMarker(RollbackCounter.Read(ref reader), reader.Flag());
     }
 
     public ulong FolderIdentity { get; }

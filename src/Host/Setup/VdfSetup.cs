@@ -42,8 +42,8 @@ static class VdfSetup
         var verifiers = VdfVerifierPool.Props(arithmetics, Verifiers(settings.Verify, null));
         return
         [
-            (ProofServant.Name, NodeProps.Of(() => new ProofServant(prover))),
-            (CheckServant.Name, NodeProps.Of(() => new CheckServant(verifiers))),
+            (ProofWorker.Name, NodeProps.Of(() => new ProofWorker(prover))),
+            (VerificationWorker.Name, NodeProps.Of(() => new VerificationWorker(verifiers))),
         ];
     }
 

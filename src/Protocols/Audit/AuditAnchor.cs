@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Audit;

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Audit;

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Protocols.Comms;
 
 /// <summary>A key for one purpose, derived from each of a growing list of secrets. It encrypts under the newest and

@@ -37,7 +37,7 @@ sealed record ConsensusProfile
     public required int SlotMilliseconds { get; init; }
 
     /// <summary>How far a frame's timestamp may be ahead of the validating node's clock.</summary>
-    public TimeSpan StampAheadMax => TimeSpan.FromMilliseconds(SlotMilliseconds) / 2;
+    public TimeSpan TimestampAheadMax => TimeSpan.FromMilliseconds(SlotMilliseconds) / 2;
 
     /// <summary>The time from a frame's timestamp until rank 0 may lead.</summary>
     public required int MinSpacingMilliseconds { get; init; }

@@ -53,7 +53,7 @@ static class LevelVotes
             .MaxBy(static op => op.Frame) is { } newest ? (ChainLevel.Decode(newest.Subject), newest.Frame) : null;
     }
 
-    static bool IsVote(MemberOp op) => op.Wish == MemberWish.Level;
+    static bool IsVote(MemberOp op) => op.Wish == MemberRequestKind.Level;
 
     static IEnumerable<KeyValuePair<Bytes32, int>> InBranch(ChainState state) => state.PendingChanges.Waiting
         .Where(static change => change.Step == RingChangeKind.Level)

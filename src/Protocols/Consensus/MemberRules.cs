@@ -25,9 +25,9 @@ sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 
     static bool HasValidSubject(MemberOp op) => op.Wish switch
     {
-        MemberWish.Join => true,
-        MemberWish.Admit or MemberWish.Revoke => !op.Subject.IsZero,
-        MemberWish.Level => ChainLevel.Decode(op.Subject) > ChainLevel.Initial,
+        MemberRequestKind.Join => true,
+        MemberRequestKind.Admit or MemberRequestKind.Revoke => !op.Subject.IsZero,
+        MemberRequestKind.Level => ChainLevel.Decode(op.Subject) > ChainLevel.Initial,
         _ => op.Subject.IsZero,
     };
 
@@ -62,7 +62,7 @@ sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <param name="known">Requests whose signatures have been verified.</param>
     public IReadOnlyList<MemberOp> Cut(FrameNode parent, IEnumerable<MemberOp> known)
         => [.. LevelVotes.OnlyWithQuorum(parent.State, [.. known.Where(op => IsAllowed(op, parent.State, parent.Number))
-                .OrderBy(op => op.Address).ThenByDescending(op => op.Wish == MemberWish.Level)
+                .OrderBy(op => op.Address).ThenByDescending(op => op.Wish == MemberRequestKind.Level)
                 .ThenByDescending(op => op.Frame)])
             .DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
 
@@ -288,15 +288,15 @@ sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             return false;
         return (op.Wish, member.Member.State) switch
         {
-            (MemberWish.Join, MemberState.Evicted) => true,
-            (MemberWish.ConfirmJoin, MemberState.Joining) => true,
-            (MemberWish.Leave, MemberState.Joining or MemberState.Active or MemberState.Paused) => true,
-            (MemberWish.ConfirmLeave, MemberState.Leaving) => true,
-            (MemberWish.Pause, MemberState.Active) => true,
-            (MemberWish.Resume, MemberState.Paused) => true,
-            (MemberWish.Admit, MemberState.Active) => IsWanted(op.Address, op.Subject, state),
-            (MemberWish.Revoke, MemberState.Active) => RevocationVotes.IsWanted(op.Address, op.Subject, state),
-            (MemberWish.Level, MemberState.Active)
+            (MemberRequestKind.Join, MemberState.Evicted) => true,
+            (MemberRequestKind.ConfirmJoin, MemberState.Joining) => true,
+            (MemberRequestKind.Leave, MemberState.Joining or MemberState.Active or MemberState.Paused) => true,
+            (MemberRequestKind.ConfirmLeave, MemberState.Leaving) => true,
+            (MemberRequestKind.Pause, MemberState.Active) => true,
+            (MemberRequestKind.Resume, MemberState.Paused) => true,
+            (MemberRequestKind.Admit, MemberState.Active) => IsWanted(op.Address, op.Subject, state),
+            (MemberRequestKind.Revoke, MemberState.Active) => RevocationVotes.IsWanted(op.Address, op.Subject, state),
+            (MemberRequestKind.Level, MemberState.Active)
                 => LevelVotes.IsNew(state, op.Address, ChainLevel.Decode(op.Subject)),
             _ => false,
         };

@@ -7,13 +7,13 @@ namespace QuilActors.Protocols.Consensus;
 /// <summary>The kind of a membership change: a member's request, or a penalty.</summary>
 enum RingChangeKind : byte
 {
-    Join = MemberWish.Join,
-    ConfirmJoin = MemberWish.ConfirmJoin,
-    Leave = MemberWish.Leave,
-    ConfirmLeave = MemberWish.ConfirmLeave,
-    Pause = MemberWish.Pause,
-    Resume = MemberWish.Resume,
-    Admit = MemberWish.Admit,
+    Join = MemberRequestKind.Join,
+    ConfirmJoin = MemberRequestKind.ConfirmJoin,
+    Leave = MemberRequestKind.Leave,
+    ConfirmLeave = MemberRequestKind.ConfirmLeave,
+    Pause = MemberRequestKind.Pause,
+    Resume = MemberRequestKind.Resume,
+    Admit = MemberRequestKind.Admit,
 
     /// <summary>It was silent for too long.</summary>
     Evict,
@@ -21,8 +21,8 @@ enum RingChangeKind : byte
     /// <summary>It equivocated.</summary>
     Kick,
 
-    Level = MemberWish.Level,
-    Revoke = MemberWish.Revoke,
+    Level = MemberRequestKind.Level,
+    Revoke = MemberRequestKind.Revoke,
 }
 
 /// <summary>A membership change included in a frame. It takes effect once that frame is final, so two branches that

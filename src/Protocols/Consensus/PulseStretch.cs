@@ -20,7 +20,7 @@ sealed class PulseStretch
     /// <param name="line">Must not be empty. Pulses that it already has are skipped.</param>
     /// <param name="drawn">One flag per pulse, from <see cref="SpotChecks.Draw"/>.</param>
     public static PulseStretch? Of(
-        MasterLine line, IReadOnlyList<MasterFrame> pulses, IReadOnlyList<bool> drawn, int outputBytes)
+        PulseWindow line, IReadOnlyList<MasterFrame> pulses, IReadOnlyList<bool> drawn, int outputBytes)
     {
         var (kept, checks) = (new List<MasterFrame>(pulses.Count), new List<(Bytes32, MasterFrame)>());
         var before = line.Newest;

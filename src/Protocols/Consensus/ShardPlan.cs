@@ -29,6 +29,6 @@ sealed record ShardPlan(ShardPlacement Placement, Resharding Known, bool IsFinal
     /// kept.</summary>
     public VersionVector? LastCutOf(uint shard)
         => Known.Closed.TryGetValue(Placement.ShardAddress(shard), out var last)
-            ? EntryDesk.VersionsOf(last.Cut)
+            ? EntryProposer.VersionsOf(last.Cut)
             : null;
 }

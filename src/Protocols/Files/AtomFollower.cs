@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>Maintains a projection of all shards' facts. After resharding it builds a second projection from the new
 /// generation and switches to it once that is complete.</summary>

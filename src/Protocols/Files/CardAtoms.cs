@@ -1,9 +1,9 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>Cards in the hypergraph: a vertex for each node, with its newest card in a register. Every member holds all
 /// of them, so nobody sees whose card is looked up.</summary>

@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
-using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>An atom that nothing needs.</summary>
 /// <param name="Atom">The atom's key.</param>

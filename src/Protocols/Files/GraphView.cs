@@ -1,8 +1,9 @@
-using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>A statement that was added to or removed from a shard.</summary>
 /// <param name="Shard">The zero-based shard index.</param>
@@ -105,7 +106,7 @@ sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> shards)
     {
         Statements.Type => atom.Get(Statements.Stated) is not null,
         Vocabulary.Bucket => atom.Get(Vocabulary.Created) is { Tag: ValueTag.I64 },
-        Vocabulary.File when Versions.VersionMark.Read(atom.Get(Vocabulary.Version)?.ToString())
+        Vocabulary.File when VersionMark.Read(atom.Get(Vocabulary.Version)?.ToString())
             is ({ IsMarker: true } or { IsNull: false }) and { } mark => !mark.IsMarker,
         Vocabulary.File => FileBody.TryRead(content.Body.Span, out var file) && content.Key
             == FileOf(Find(AtomKey.Vertex(placement.App, Vocabulary.ObjectAddress(file.Bucket, file.Name)))),

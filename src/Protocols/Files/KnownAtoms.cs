@@ -1,7 +1,8 @@
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>The latest snapshot of every shard's atoms. It shares memory with the shards.</summary>
 sealed class KnownAtoms(ShardPlacement placement)

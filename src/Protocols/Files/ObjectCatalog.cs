@@ -1,16 +1,15 @@
 using System.Text;
-using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>A bucket of the catalogue.</summary>
 readonly record struct BucketRow(string Name, long CreatedMs);

@@ -1,15 +1,15 @@
 using System.Globalization;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>Rules of the types in <see cref="Vocabulary"/>.</summary>
 sealed class OsSchema : ISchemaRules

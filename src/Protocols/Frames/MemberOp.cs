@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Frames;
 
 /// <summary>The kind of a membership request. Membership covers the filter and all its shards.</summary>
-enum MemberWish : byte
+enum MemberRequestKind : byte
 {
     /// <summary>Start joining, and receive the members' data.</summary>
     Join = 1,
@@ -37,12 +37,13 @@ enum MemberWish : byte
 /// <param name="Filter">The chain.</param>
 /// <param name="Subject">For Admit the candidate's public key, for Join the invitation, for Level the level,
 /// otherwise zero.</param>
-/// <param name="Wish">See <see cref="MemberWish"/>.</param>
+/// <param name="Wish">See <see cref="MemberRequestKind"/>.</param>
 /// <param name="Frame">Number of the head at signing. A member's later request replaces an earlier one.</param>
 /// <param name="PublicKey">Ed25519.</param>
 /// <param name="Signature">Over H_qa/member(C(1-5)).</param>
 sealed record MemberOp(
-    Bytes32 Filter, Bytes32 Subject, MemberWish Wish, ulong Frame, Bytes32 PublicKey, ReadOnlyMemory<byte> Signature)
+    Bytes32 Filter, Bytes32 Subject, MemberRequestKind Wish, ulong Frame, Bytes32 PublicKey,
+    ReadOnlyMemory<byte> Signature)
     : ICanonical<MemberOp>
 {
     internal const int BytesExact = (3 * Bytes32.Length) + 1 + 8 + FrameLimits.SignatureBytes;
@@ -60,7 +61,7 @@ sealed record MemberOp(
     }
 
     public static MemberOp Read(ref CanonicalReader reader) => new(
-        reader.B32(), reader.B32(), (MemberWish)reader.U8(), reader.U64(), reader.B32(),
+        reader.B32(), reader.B32(), (MemberRequestKind)reader.U8(), reader.U64(), reader.B32(),
         reader.Raw(FrameLimits.SignatureBytes).ToArray());
 
     void WriteContent(CanonicalWriter writer)

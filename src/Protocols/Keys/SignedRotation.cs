@@ -1,5 +1,4 @@
 using QuilActors.Crypto.Sodium;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Wire;

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Text;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Stores;
 using QuilActors.Protocols.Wire;

@@ -1,5 +1,4 @@
 using System.Numerics;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 

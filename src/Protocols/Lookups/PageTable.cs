@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 

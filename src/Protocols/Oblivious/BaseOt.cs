@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Crypto.Oblivious;
 using QuilActors.Crypto.Sodium;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;

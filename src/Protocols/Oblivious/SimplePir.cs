@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using QuilActors.Crypto.Oblivious;
-using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Raft;

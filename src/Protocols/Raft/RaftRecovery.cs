@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 

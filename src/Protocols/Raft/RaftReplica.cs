@@ -1,8 +1,7 @@
-using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Table;
+namespace QuilActors.Protocols.Raft;
 
 /// <summary>The desired Raft membership of the service table, as decided by the chain.</summary>
 /// <param name="Active">The members that should become voters.</param>

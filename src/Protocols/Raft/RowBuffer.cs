@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Raft;
 

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Raft;
 

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Table;
-
 namespace QuilActors.Protocols.Raft;
 
 /// <summary>A node of the copy-on-write B+ tree behind <see cref="Rows"/>. Its rows never change, and any thread may

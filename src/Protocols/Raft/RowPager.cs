@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Raft;

@@ -1,7 +1,6 @@
-using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Table;
+namespace QuilActors.Protocols.Raft;
 
 /// <summary>A key-value row of the service table. In a list of changes, a null value deletes the key.</summary>
 sealed record Row(string Key, byte[]? Value)

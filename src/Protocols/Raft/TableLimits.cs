@@ -1,4 +1,4 @@
-namespace QuilActors.Protocols.Os.Table;
+namespace QuilActors.Protocols.Raft;
 
 /// <summary>Size limits and Raft timeouts of the service table.</summary>
 static class TableLimits

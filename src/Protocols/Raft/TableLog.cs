@@ -1,9 +1,8 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Table;
+namespace QuilActors.Protocols.Raft;
 
 /// <summary>A journal event of the Raft log, encrypted and bound to its sequence number.</summary>
 sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>

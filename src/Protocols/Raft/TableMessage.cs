@@ -1,8 +1,6 @@
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Table;
+namespace QuilActors.Protocols.Raft;
 
 /// <summary>A Raft log position. Replicas at the same position have the same rows (Log Matching).</summary>
 /// <param name="Term">The term of the leader that wrote the entry; a term has at most one leader.</param>

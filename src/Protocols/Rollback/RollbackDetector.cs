@@ -62,7 +62,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     public bool AwaitsChain => (History.Learners & (StateParts.Shards | StateParts.Table)) != 0
         && _replies.Any(reply => IsCredible(reply) && reply.Value.MembersChanged > _members!.Changed);
 
-    StateStamp Stamp => new(run, History.Counter, TagOf(run, History.Counter));
+    RollbackCounter Stamp => new(run, History.Counter, TagOf(run, History.Counter));
 
     bool IsOnlyMember => _members!.Active is [var only] && only == self;
 
@@ -217,9 +217,9 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     bool IsCredible(KeyValuePair<Bytes32, WitnessReply> reply)
         => _members!.Known.Contains(reply.Key) || IsAuthentic(reply.Value.Stamp);
 
-    bool ProvesLoss(StateStamp stamp) => !History.Includes(stamp) && IsAuthentic(stamp);
+    bool ProvesLoss(RollbackCounter stamp) => !History.Includes(stamp) && IsAuthentic(stamp);
 
-    bool IsAuthentic(StateStamp stamp)
+    bool IsAuthentic(RollbackCounter stamp)
         => CryptographicOperations.FixedTimeEquals(stamp.Tag.ToArray(), TagOf(stamp.Run, stamp.Counter).ToArray());
 
     Bytes32 TagOf(ulong ofRun, ulong counter)

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Rollback;
 /// <param name="Witnessed">The newest stamp of each other member.</param>
 sealed record StateHistory(
     ulong Floor, IReadOnlyList<(ulong Run, ulong Counter)> Runs, ulong FolderIdentity, StateParts Learners,
-    ulong Episode, string Reason, IReadOnlyList<(Bytes32 Member, StateStamp Stamp)> Witnessed)
+    ulong Episode, string Reason, IReadOnlyList<(Bytes32 Member, RollbackCounter Stamp)> Witnessed)
 {
     public const int RunsMax = 32;
 
@@ -18,7 +18,7 @@ sealed record StateHistory(
 
     public ulong Counter => Runs.Count == 0 ? 0 : Runs[^1].Counter;
 
-    public bool Includes(StateStamp stamp)
+    public bool Includes(RollbackCounter stamp)
         => stamp.Counter < Floor || Runs.Any(run => run.Run == stamp.Run && run.Counter >= stamp.Counter);
 
     /// <summary>The history with the next stamp of a run.</summary>
@@ -55,6 +55,6 @@ sealed record StateHistory(
     public static StateHistory Read(ref CanonicalReader reader) => new(
         reader.U64(), reader.List(RunsMax, 16, static (ref r) => (r.U64(), r.U64())), reader.U64(),
         (StateParts)reader.U8(), reader.U64(), reader.Text(1024),
-        reader.List(int.MaxValue, Bytes32.Length + StateStamp.Bytes,
-            static (ref r) => (r.B32(), StateStamp.Read(ref r))));
+        reader.List(int.MaxValue, Bytes32.Length + RollbackCounter.Bytes,
+            static (ref r) => (r.B32(), RollbackCounter.Read(ref r))));
 }

@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Oblivious;
+using QuilActors.Protocols.Files.Oblivious;
 
 namespace QuilActors.Protocols.Routes;
 

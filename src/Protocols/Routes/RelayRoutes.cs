@@ -14,10 +14,10 @@ static class RelayRoutes
     { IsRequired = true };
 
     public static readonly NumberParameter SpaceBytes = new("spaceBytes", "The limit of one space.",
-        RelaySettings.SpaceBytesMin, RelaySettings.SpaceBytesMax, RelaySettings.SpaceBytesDefault);
+        SpaceRelaySettings.SpaceBytesMin, SpaceRelaySettings.SpaceBytesMax, SpaceRelaySettings.SpaceBytesDefault);
 
     public static readonly NumberParameter Creations = new("creations", "New spaces per hour, address and node.",
-        Min: 1, RelaySettings.CreationsMax, RelaySettings.CreationsDefault);
+        Min: 1, SpaceRelaySettings.CreationsMax, SpaceRelaySettings.CreationsDefault);
 
     public static readonly RouteParameter Space = new("space", "The space's digest or id.")
     { IsRequired = true, IsPrivate = true };

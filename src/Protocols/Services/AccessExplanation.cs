@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Services.Mqtt;
@@ -17,7 +15,7 @@ static class AccessExplanation
         var question = new AccessQuestion(input, tx.Account);
         var principal = tx.RequesterOf(tx.User).Principal ?? throw NoSuch(Principal.Describe(tx.User));
         return question.Service is "s3" or "graph" or "lambda"
-            ? new() { ["Signer"] = Signer.Write(principal, ""), ["Now"] = tx.Now }
+            ? new() { ["Signer"] = AccessKeyOwner.Write(principal, ""), ["Now"] = tx.Now }
             : question.Describe(Decide(tx, question));
     }
 
@@ -30,7 +28,7 @@ static class AccessExplanation
             return tx.DecideForService(service, source, question.Action, resource, policy);
         }
         if (question.User is null)
-            return new Decision(Ruling.Silent, $"{question.Service} takes only signed requests");
+            return new Decision(PolicyDecision.Silent, $"{question.Service} takes only signed requests");
         if (question.Service == "iot")
             return ClientRights.Decide(tx.RequesterOf(tx.User), question.Action, resource, question.Keys);
         return question is { Service: "kms", Resource: not "*" }

@@ -1,8 +1,5 @@
 using System.Globalization;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Apps;
@@ -72,7 +69,7 @@ sealed class RequestExecutor(
 
     public void Enqueue(Bytes32 node, long ticket, Call call)
     {
-        if (_new.Count < Desk.CallsMax)
+        if (_new.Count < RequestRouter.CallsMax)
             _new.Enqueue(new PendingCall(node, ticket, call));
         else
             reply(node, ticket, Answer.Unavailable("too many requests are waiting; try again"));

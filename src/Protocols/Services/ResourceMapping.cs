@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Protocols.Services;
 

@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Alerts;
@@ -75,7 +73,7 @@ static class ServiceDispatcher
             (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
-            (Call.Inner, Signer.Find) => AppKeys.FindSigner(tx, input.Required("AccessKeyId")),
+            (Call.Inner, AccessKeyOwner.Find) => AppKeys.FindSigner(tx, input.Required("AccessKeyId")),
             (Call.Inner, FunctionSessions.Operation) => FunctionSessions.Run(tx, input),
             (Call.Inner, TableTransaction.GetLevel) => new() { ["Level"] = tx.Level },
             (Call.Inner, AccessQuestion.Operation) => AccessExplanation.Run(tx, input),

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Raft;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>A linearizable read from the local replica, like Raft's ReadIndex. It takes a snapshot of the rows, then
 /// asks the leader for its position. The snapshot is valid if it is from the leader's term, so that the response proves

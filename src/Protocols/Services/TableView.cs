@@ -1,10 +1,9 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>A snapshot of the service table as lazily generated triples. A null term is a wildcard.</summary>
 sealed class TableView

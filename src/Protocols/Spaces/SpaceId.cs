@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Spaces;
 

@@ -1,4 +1,4 @@
-namespace QuilActors.Protocols.Comms;
+namespace QuilActors.Protocols.Wire;
 
 /// <summary>A source of cryptographically secure random bytes. A simulation derives them from its seed.</summary>
 public delegate byte[] Entropy(int bytes);

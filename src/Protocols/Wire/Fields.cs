@@ -1,6 +1,4 @@
-using QuilActors.Protocols.Wire;
-
-namespace QuilActors.Protocols.Comms;
+namespace QuilActors.Protocols.Wire;
 
 /// <summary>Canonical encoding of values that may be secret. The buffer is wiped before it is reused.</summary>
 static class Fields

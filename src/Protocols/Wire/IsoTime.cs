@@ -1,7 +1,6 @@
 using System.Globalization;
-using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Wire;
 
 /// <summary>Times as documents of S3 have them: ISO 8601, in UTC unless they say otherwise.</summary>
 static class IsoTime

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Wire;
 
 /// <summary>Orders strings by their UTF-8 bytes, as listings must. UTF-16 order differs from it only where one side has
 /// a surrogate pair.</summary>

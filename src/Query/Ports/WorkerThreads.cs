@@ -1,4 +1,4 @@
-namespace QuilActors.Storage.Ports;
+namespace QuilActors.Query.Ports;
 
 /// <summary>Threads for work that waits for a disk or computes for long. On the thread pool it would stall a small
 /// machine's other work. They start on demand, wait without spinning, and end when they have been idle for a while.

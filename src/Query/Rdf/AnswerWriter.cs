@@ -8,7 +8,7 @@ using VDS.RDF.Writing;
 using VDS.RDF.Writing.Formatting;
 using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Serializes query results with dotNetRdf. Its writers buffer a whole result, so they are given pages and
 /// their output is spliced. Text that they would alter is wrapped first (see <see cref="Nodes"/>).</summary>

@@ -2,7 +2,7 @@ using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>How a JSON-LD member name is interpreted throughout a document.</summary>
 enum JsonLdRole

@@ -1,7 +1,7 @@
 using Newtonsoft.Json.Linq;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Instruments a JSON-LD document so that its expansion can be cancelled: tokens check the deadline whenever
 /// the library reads their type. Adding a property's values takes quadratic time without such reads, so the values are

@@ -3,7 +3,7 @@ using Newtonsoft.Json.Linq;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using VDS.RDF.JsonLd;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Reads JSON-LD 1.1 using dotNetRdf's expansion. Remote contexts are never fetched.</summary>
 static class JsonLdReader

@@ -3,7 +3,7 @@ using Newtonsoft.Json.Linq;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using VDS.RDF.Parsing;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Streams the statements of expanded JSON-LD. The library's own conversion is quadratic in a property's
 /// values and silently skips invalid IRIs.</summary>

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Streams rows in the SPARQL 1.1 Query Results JSON Format, one row on each line.</summary>
 static class JsonRows

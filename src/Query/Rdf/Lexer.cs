@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 enum TokenKind
 {

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Reads N-Triples and N-Quads, the formats of bulk loads, straight from the tokens. Passing them through
 /// dotNetRdf takes several times as long.</summary>

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using VDS.RDF;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Converts between terms and dotNetRdf nodes. The library uses <see cref="Uri"/>, which normalises
 /// <c>http://A.org:80/%7e</c> to <c>http://a.org/~</c>, so any text that it might alter is wrapped in a hex-encoded

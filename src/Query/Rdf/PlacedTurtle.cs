@@ -3,7 +3,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Schemas;
 using VDS.RDF.Parsing;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Parses Turtle with the line and column of each IRI. The parser reports no positions, so each IRI is
 /// replaced by its token number and mapped back.</summary>

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>A token-level preprocessor for dotNetRdf's Turtle-family parsers. It expands each IRI and makes it
 /// <see cref="Nodes.Safe"/>, and limits nesting because a stack overflow kills the process. It emits one token per

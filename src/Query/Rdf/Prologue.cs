@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>The base IRI and the prefixes that a SPARQL or Turtle text has declared so far.</summary>
 sealed class Prologue(string? baseIri)

@@ -4,7 +4,7 @@ using VDS.RDF.Parsing;
 using VDS.RDF.Parsing.Handlers;
 using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Charges bytes to a budget (0 only checks the deadline). Throws a <see cref="GraphException"/> when memory
 /// or time runs out.</summary>

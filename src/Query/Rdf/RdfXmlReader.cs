@@ -4,7 +4,7 @@ using VDS.RDF;
 using VDS.RDF.Parsing;
 using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
-namespace QuilActors.Storage.Rdf;
+namespace QuilActors.Query.Rdf;
 
 /// <summary>Reads RDF/XML with dotNetRdf. External entities are never resolved.</summary>
 static class RdfXmlReader

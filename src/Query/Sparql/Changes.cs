@@ -1,8 +1,10 @@
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Query.Sparql.Indexing;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql;
 
 /// <summary>An update's write set, overlaid on the stored graphs. Nothing is stored until the whole update has
 /// succeeded. Over <see cref="UserGraphs"/>, every change needs permission, even if it has no effect.</summary>

@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql;
 
 /// <summary>Exposes only the file statements that a listing of the given buckets would reveal. That excludes media
 /// types, and blocks, which may be shared across buckets.</summary>

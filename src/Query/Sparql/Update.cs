@@ -1,8 +1,9 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
-using QuilActors.Storage.Sparql.Parsing;
+using QuilActors.Query.Sparql.Evaluation;
+using QuilActors.Query.Sparql.Parsing;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql;
 
 /// <summary>A parsed SPARQL 1.1 update: a sequence of operations, each of which sees the effects of earlier
 /// ones.</summary>

@@ -1,7 +1,8 @@
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Query.Sparql.Indexing;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql;
 
 /// <summary>One user's access-controlled view of the graphs. The default graph is the user's own graph plus the files
 /// that the user may list. Unreadable graphs affect no result or count.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using QuilActors.Protocols.Comms;
 using Wasmtime;
 
 namespace QuilActors.Sandbox;

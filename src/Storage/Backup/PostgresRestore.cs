@@ -38,7 +38,7 @@ sealed class PostgresRestore(PostgresAddress address) : IAsyncDisposable
                 .Where(static one => one.Id != RestoreMark.SlotId).Append((RestoreMark.SlotId, mark.ToArray())))
             {
                 await _target.Execute("INSERT INTO snapshot VALUES(@id, 0, 0, @slot, @manifest, @codec)",
-                    ("id", SnapshotKeySlots.Prefix + id), ("slot", slot), ("manifest", SealedEvent.Manifest),
+                    ("id", SnapshotKeySlots.Prefix + id), ("slot", slot), ("manifest", EncryptedEvent.Manifest),
                     ("codec", SnapshotKeySlots.CanonicalBinary));
             }
             await _target.Execute("""

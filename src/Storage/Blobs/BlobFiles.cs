@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Wire;
+using QuilActors.Query.Ports;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;

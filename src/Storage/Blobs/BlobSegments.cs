@@ -1,6 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
+using QuilActors.Query.Ports;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;

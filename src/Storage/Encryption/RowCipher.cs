@@ -41,7 +41,7 @@ sealed record RowCipher(StorageKey? Key, bool IsOn)
 
     // The manifests "qa." belong to the public chain and to the audit log. That and chats have their own encryption.
     public bool Encrypts(string manifest) => IsOn && !IsEncrypted(manifest)
-        && !manifest.StartsWith("qa.", StringComparison.Ordinal) && manifest != SealedEvent.Manifest;
+        && !manifest.StartsWith("qa.", StringComparison.Ordinal) && manifest != EncryptedEvent.Manifest;
 
     /// <summary>The node would have encrypted this row, so someone else wrote it.</summary>
     bool Rejects(string storedManifest) => IsComplete && Encrypts(storedManifest);

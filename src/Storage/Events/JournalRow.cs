@@ -1,3 +1,5 @@
+using QuilActors.Storage.Plugins;
+
 namespace QuilActors.Storage.Events;
 
 /// <summary>One stored event: a row of table <c>journal</c> without its id and ordering.</summary>

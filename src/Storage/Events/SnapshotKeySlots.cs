@@ -19,5 +19,5 @@ sealed class SnapshotKeySlots(ISnapshots snapshots) : IKeySlots
 
     /// <inheritdoc />
     public async Task Write(string id, byte[] slot)
-        => await snapshots.Save(new SnapshotRow(Prefix + id, 0, 0, slot, CanonicalBinary, SealedEvent.Manifest));
+        => await snapshots.Save(new SnapshotRow(Prefix + id, 0, 0, slot, CanonicalBinary, EncryptedEvent.Manifest));
 }

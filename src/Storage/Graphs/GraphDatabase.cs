@@ -1,9 +1,10 @@
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 
@@ -76,15 +77,15 @@ sealed class GraphDatabase : IAsyncDisposable
 
     /// <summary>Waits until a request may run.</summary>
     /// <param name="cancel">Cancelled when the caller abandons the request.</param>
-    public Task<GraphTurn> EnterAsync(CancellationToken cancel) => EnterAsync(null, cancel);
+    public Task<QueryContext> EnterAsync(CancellationToken cancel) => EnterAsync(null, cancel);
 
     /// <param name="rights">Null for unrestricted access.</param>
-    public async Task<GraphTurn> EnterAsync(FindRights? rights, CancellationToken cancel)
+    public async Task<QueryContext> EnterAsync(FindRights? rights, CancellationToken cancel)
     {
         try
         {
             return Interlocked.Increment(ref _waiting) <= WaitingMax
-                ? new GraphTurn(this, await _turns.EnterAsync(cancel), rights, cancel)
+                ? new QueryContext(this, await _turns.EnterAsync(cancel), rights, cancel)
                 : throw new GraphException(
                     GraphFault.Unavailable, $"{WaitingMax} queries are already waiting", "try again");
         }

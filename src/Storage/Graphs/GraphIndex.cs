@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Indexes;
 using QuilActors.Storage.Migrations;

@@ -1,10 +1,11 @@
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Storage.Graphs;
 
@@ -33,7 +34,7 @@ sealed class GraphLookups(TimeProvider time) : IDisposable
     /// <param name="message">The client's request.</param>
     /// <param name="cancel">Cancelled when the caller abandons the request.</param>
     public async Task<byte[]> AnswerAsync(
-        GraphTurn turn, string user, LookupScope asked, byte[] message, CancellationToken cancel)
+        QueryContext turn, string user, LookupScope asked, byte[] message, CancellationToken cancel)
     {
         var scope = asked with { Graph = Authorize(asked.Graph, await turn.RightsAsync()) };
         var request = PageRequest.Parse(message);

@@ -1,8 +1,8 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Query.Sparql;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using QuilActors.Query.Sparql.Indexing;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Graphs.Pages;
 using QuilActors.Storage.Indexes;
-using QuilActors.Storage.Sparql;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;

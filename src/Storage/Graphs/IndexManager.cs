@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Query;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
 using SQLitePCL;

@@ -1,8 +1,8 @@
 using System.Text;
 using QuilActors.Protocols.Wire;
+using QuilActors.Query.Sparql.Indexing;
 using QuilActors.Storage.Graphs.Pages;
 using QuilActors.Storage.Indexes;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 

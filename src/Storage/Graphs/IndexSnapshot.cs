@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Indexing;
 using QuilActors.Storage.Indexes;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 

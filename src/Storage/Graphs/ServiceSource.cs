@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Storage.Sparql;
+using QuilActors.Protocols.Services;
+using QuilActors.Query.Sparql.Indexing;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Storage.Graphs;
 

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Data.Sqlite;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Query.Ports;
 using QuilActors.Storage.Encryption;
-using QuilActors.Storage.Ports;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Indexes;

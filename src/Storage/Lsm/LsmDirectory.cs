@@ -1,13 +1,13 @@
 using System.Globalization;
-using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Query;
 using QuilActors.Storage.Encryption;
-using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Lsm;
 
 /// <summary>The LSM directory of one shard: its numbered files and its manifest.</summary>
-sealed class LsmDirectory : IShelfFiles
+sealed class LsmDirectory : ILsmFiles
 {
     const string Ending = ".atoms";
     const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -22,7 +22,7 @@ sealed class LsmDirectory : IShelfFiles
     // These references keep the finalizers from deleting the files that a manifest lists.
     IReadOnlyList<IAtomFile> _confirmed = [];
     IReadOnlyList<IAtomFile>? _proposed;
-    ShelfList? _found;
+    LsmManifest? _found;
     long _numbers;
     bool _isClosed;
 
@@ -31,7 +31,7 @@ sealed class LsmDirectory : IShelfFiles
         (_folder, _onDamage, Key) = (folder, onDamage, key);
         if (!Directory.Exists(folder))
             return;
-        Try(() => _found = ReadManifest() is { } bytes ? ShelfList.Read(bytes, Find) : null);
+        Try(() => _found = ReadManifest() is { } bytes ? LsmManifest.Read(bytes, Find) : null);
         _confirmed = _found?.Files ?? [];
         foreach (var file in _confirmed)
             ((SortedRunFile)file).Own();
@@ -52,7 +52,7 @@ sealed class LsmDirectory : IShelfFiles
 
     string NextPath => Path.Combine(_folder, "list.next");
 
-    public ShelfList? TakeFound() => Interlocked.Exchange(ref _found, null);
+    public LsmManifest? TakeFound() => Interlocked.Exchange(ref _found, null);
 
     public IAtomOutput Create() => Writing(() =>
     {
@@ -62,7 +62,7 @@ sealed class LsmDirectory : IShelfFiles
         return new SortedRunOutput(new SortedRunFile(this, number, PathOf(number), FileMode.CreateNew));
     });
 
-    public void Propose(ShelfList list)
+    public void Propose(LsmManifest list)
     {
         var (files, bytes) = (list.Files, list.ToArray());
         foreach (var file in files)

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
-using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Encryption;
 using QuilActors.Storage.Ports;
 

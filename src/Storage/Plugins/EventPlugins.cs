@@ -1,9 +1,9 @@
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Persistence.Sql.Config;
-using QuilActors.Storage.Plugins;
+using QuilActors.Storage.Events;
 
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>Selects the Akka.Persistence plugins: Akka.Persistence.Sql for a database, otherwise adapters over
 /// <see cref="IJournal"/> and <see cref="ISnapshots"/>.</summary>

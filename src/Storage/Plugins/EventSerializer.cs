@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Serialization;
+using QuilActors.Storage.Events;
 
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>An Akka.NET serializer backed by the system's event codecs. It stores manifests, never type
 /// names.</summary>

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>The base class of a node's persistent actors. Adds write fencing, replay checks and snapshots of an earlier
 /// state.</summary>

@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using QuilActors.Storage.Encryption;
+using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>The setup that gives an actor system its journal and snapshot store.</summary>
 /// <param name="journal">Null: no persistent actor can start.</param>

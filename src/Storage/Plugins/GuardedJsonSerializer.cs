@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
-using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Plugins;
 

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using QuilActors.Storage.Plugins;
+using QuilActors.Storage.Events;
 
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>An Akka.Persistence journal plugin over an <see cref="IJournal"/>. It replies on whichever thread the store
 /// completes. Each actor has at most one write in flight.</summary>

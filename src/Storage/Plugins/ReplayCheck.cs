@@ -1,5 +1,3 @@
-using QuilActors.Storage.Events;
-
 namespace QuilActors.Storage.Plugins;
 
 /// <summary>Detects missing leading events and forks during a replay.</summary>

@@ -1,4 +1,4 @@
-namespace QuilActors.Storage.Events;
+namespace QuilActors.Storage.Plugins;
 
 /// <summary>Rules for the writer ids of events. Akka.Persistence.Sql stores one id per actor system, not one per actor
 /// incarnation.</summary>

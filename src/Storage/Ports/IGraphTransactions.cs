@@ -1,5 +1,5 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Storage.Ports;
 

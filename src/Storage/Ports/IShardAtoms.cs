@@ -1,6 +1,6 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Storage.Ports;
 

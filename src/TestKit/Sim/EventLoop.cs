@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>The discrete-event loop. It runs ready actor turns in the order that <see cref="Chaos"/> chooses, and

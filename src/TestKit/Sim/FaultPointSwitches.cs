@@ -1,4 +1,5 @@
-using QuilActors.Actors.Systems;
+using QuilActors.Actors;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 

@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>A packet latency distribution: shifted exponential, uniform or fixed.</summary>

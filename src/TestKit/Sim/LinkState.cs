@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>The state of one directed link: its random stream, packets in flight and active faults.</summary>

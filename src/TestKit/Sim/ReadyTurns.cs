@@ -1,5 +1,6 @@
 using Akka.Dispatch;
 using QuilActors.Actors.Inspection;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 

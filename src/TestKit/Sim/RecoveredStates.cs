@@ -1,6 +1,6 @@
 using System.Buffers;
 using QuilActors.Actors.Inspection;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.TestKit.Sim;
 

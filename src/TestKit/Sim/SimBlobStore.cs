@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 

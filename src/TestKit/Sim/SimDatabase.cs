@@ -1,5 +1,6 @@
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 

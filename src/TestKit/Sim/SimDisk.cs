@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>A simulated disk with 4,096-byte pages. Writes are visible at once but durable only after a sync; a power

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
 
 namespace QuilActors.TestKit.Sim;

@@ -1,12 +1,12 @@
 using System.Buffers;
-using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>A node's LSM files, in memory. Only the confirmed manifest and the files that it names survive a restart,
 /// and a power loss can undo a recent confirmation.</summary>
-sealed class SimLsmStore(World world, SimDisk disk) : IShelfStore
+sealed class SimLsmStore(World world, SimDisk disk) : ILsmStore
 {
     public const string Flushed = "lsm-flushed", Merged = "lsm-merged", Reopened = "lsm-reopened";
 
@@ -15,7 +15,7 @@ sealed class SimLsmStore(World world, SimDisk disk) : IShelfStore
 
     readonly SortedDictionary<uint, Folder> _folders = [];
 
-    public IShelfFiles Open(uint shard, Action onDamage)
+    public ILsmFiles Open(uint shard, Action onDamage)
     {
         _folders.TryAdd(shard, new Folder());
         return new OpenFolder(world, disk, _folders[shard], onDamage);
@@ -62,7 +62,7 @@ sealed class SimLsmStore(World world, SimDisk disk) : IShelfStore
         public TimeSpan DurableAt { get; set; }
     }
 
-    sealed class OpenFolder(World world, SimDisk disk, Folder folder, Action onDamage) : IShelfFiles
+    sealed class OpenFolder(World world, SimDisk disk, Folder folder, Action onDamage) : ILsmFiles
     {
         Manifest? _found = folder.Current, _proposed;
         long _lastNumber = folder.Current?.Files.Keys.DefaultIfEmpty().Max() ?? 0;
@@ -72,13 +72,13 @@ sealed class SimLsmStore(World world, SimDisk disk) : IShelfStore
 
         public long Reads { get; set; }
 
-        public ShelfList? TakeFound()
+        public LsmManifest? TakeFound()
         {
             if (_found is not { } found)
                 return null;
             _found = null;
             world.Hit(Reopened);
-            return ShelfList.Read(found.Bytes, (number, _) => new MemoryFile(this, number, found.Files[number]));
+            return LsmManifest.Read(found.Bytes, (number, _) => new MemoryFile(this, number, found.Files[number]));
         }
 
         public IAtomOutput Create()
@@ -88,7 +88,7 @@ sealed class SimLsmStore(World world, SimDisk disk) : IShelfStore
             return new MemoryFile(this, ++_lastNumber, new ArrayBufferWriter<byte>());
         }
 
-        public void Propose(ShelfList list)
+        public void Propose(LsmManifest list)
         {
             RequireWritable();
             _proposed = new Manifest(

@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 using QuilActors.TestKit.VirtualTime;
 

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Actors.Systems;
+using QuilActors.Actors;
 
-namespace QuilActors.TestKit.Sim;
+namespace QuilActors.TestKit.VirtualTime;
 
 /// <summary>A deterministic random stream: xoshiro256** seeded with SHA-256("quil-sim/1" || root || label). Streams are
 /// independent, so an extra draw from one does not shift another.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Systems;
+using QuilActors.Actors.Inspection;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.TestKit.VirtualTime;

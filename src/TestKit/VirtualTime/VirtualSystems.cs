@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.TestKit.VirtualTime;
 

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Wire;
 

@@ -4,6 +4,7 @@ using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Tests.Admin;
 
@@ -12,12 +13,12 @@ public sealed class JournalImportTests : IAsyncDisposable
     readonly MemoryJournal _journal = new();
     readonly MemorySnapshots _snapshots = new();
     readonly ActorSystem _system;
-    readonly JournalDesk _desk;
+    readonly JournalAdmin _desk;
 
     public JournalImportTests()
     {
         _system = NodeSystem.Create("import", new EventStoresSetup(_journal, _snapshots));
-        _desk = JournalDesk.Of(_system)!;
+        _desk = JournalAdmin.Of(_system)!;
     }
 
     public async ValueTask DisposeAsync() => await _system.Terminate();

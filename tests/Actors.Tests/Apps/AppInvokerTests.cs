@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Tests.Apps;

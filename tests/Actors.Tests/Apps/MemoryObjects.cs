@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Tests.Apps;
@@ -11,11 +11,12 @@ sealed class MemoryObjects : IAppObjects
     public SortedDictionary<string, byte[]> Contents { get; } = new(StringComparer.Ordinal);
 
     public Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel, Func<int, byte[]>? allocate)
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        Func<int, byte[]>? allocate)
         => Task.FromResult(Contents.TryGetValue(key, out var content) ? new AppObject(InfoOf(key), content) : null);
 
     public Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel)
     {
         if (onlyIfAbsent && Contents.ContainsKey(key))
@@ -25,12 +26,12 @@ sealed class MemoryObjects : IAppObjects
     }
 
     public Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
         => Task.FromResult<IReadOnlyList<AppObjectInfo>>([.. Contents.Keys.Where(key
             => key.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(key, after) > 0)
             .Select(InfoOf)]);
 
-    public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+    public Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
         => Task.FromResult(Contents.Remove(key));
 
     AppObjectInfo InfoOf(string key)

@@ -1,6 +1,8 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Admin.Journal;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 

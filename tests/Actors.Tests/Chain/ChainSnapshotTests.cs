@@ -1,6 +1,7 @@
 using System.Globalization;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Admin.Journal;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 

@@ -1,7 +1,9 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
@@ -21,6 +23,7 @@ using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.VirtualTime;
 

@@ -1,12 +1,13 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Tests.Chain;
 

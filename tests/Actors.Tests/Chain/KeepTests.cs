@@ -1,4 +1,4 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 

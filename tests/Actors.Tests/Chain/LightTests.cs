@@ -1,6 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
@@ -66,7 +65,7 @@ public class LightTests
         var node = world.Nodes[0];
         world.Run(5);
         foreach (var other in world.Nodes.Skip(1))
-            other.Ask<MemberStanding>(new SetAim(MemberAim.Away));
+            other.Ask<MembershipStatus>(new SetDesiredMembership(DesiredMembership.Away));
         world.Run(150);
         node.Kill();
         node.Start();

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
@@ -17,15 +17,16 @@ public sealed class MembersTests
         using var world = new ChainWorld(4);
         world.Start();
         Assert.True(world.Run(60, () => world.Nodes.All(node => node.Head >= 3)));
-        Assert.Equal(MemberAim.Away, world.Nodes[0].Ask<MemberStanding>(new SetAim(MemberAim.Away)).Aim);
+        Assert.Equal(DesiredMembership.Away,
+            world.Nodes[0].Ask<MembershipStatus>(new SetDesiredMembership(DesiredMembership.Away)).Aim);
         Assert.True(world.Run(300, () => world.Nodes.All(node
-            => node.Ask<MemberStanding>(GetMembers.Instance).Members.Count(
+            => node.Ask<MembershipStatus>(GetMembers.Instance).Members.Count(
                 one => one.Member.State == MemberState.Active) == 3)));
         world.Nodes[0].Kill();
         world.Nodes[0].Start();
         Assert.True(world.Run(60, () => world.Nodes[0].Head > 3));
-        var after = world.Nodes[0].Ask<MemberStanding>(GetMembers.Instance);
-        Assert.Equal((MemberAim.Away, MemberState.Paused), (after.Aim, after.State));
+        var after = world.Nodes[0].Ask<MembershipStatus>(GetMembers.Instance);
+        Assert.Equal((DesiredMembership.Away, MemberState.Paused), (after.Aim, after.State));
         // The others make frames final without it.
         var final = world.Nodes[1].Status().Finality!.Final.Number;
         world.Nodes[0].Kill();
@@ -33,14 +34,15 @@ public sealed class MembersTests
     }
 
     [Theory]
-    [InlineData(MemberAim.Away, MemberState.Paused, true)]
-    [InlineData(MemberAim.Out, MemberState.Left, false)]
-    void One_of_three_can_be_stopped_as_soon_as_it_is_no_voter(MemberAim aim, MemberState state, bool stillVotes)
+    [InlineData(DesiredMembership.Away, MemberState.Paused, true)]
+    [InlineData(DesiredMembership.Out, MemberState.Left, false)]
+    void One_of_three_can_be_stopped_as_soon_as_it_is_no_voter(
+        DesiredMembership aim, MemberState state, bool stillVotes)
     {
         using var world = new ChainWorld(3);
         world.Start();
         world.Run(5);
-        MemberStanding Standing() => world.Nodes[2].Ask<MemberStanding>(new SetAim(aim));
+        MembershipStatus Standing() => world.Nodes[2].Ask<MembershipStatus>(new SetDesiredMembership(aim));
         Assert.True(world.Run(120, () => Standing().State == state));
         Assert.Equal(stillVotes, Standing().IsVoter);
         Assert.True(world.Run(40, () => !Standing().IsVoter));
@@ -64,7 +66,8 @@ public sealed class MembersTests
             var seed = System.Security.Cryptography.SHA256.HashData(BitConverter.GetBytes(stranger));
             var key = new OpSigner(seed).PublicKey;
             var shown = isInvited ? Invitation.Of([], genesis.Filter, key) : new Bytes32(seed);
-            var wish = new MemberOp(genesis.Filter, shown, MemberWish.Join, node.Head, key, default).Signed(seed);
+            var wish = new MemberOp(genesis.Filter, shown, MemberRequestKind.Join, node.Head, key, default)
+                .Signed(seed);
             var data = Canonical.ToArray(wish);
             var before = verdicts.Count;
             members.Tell(new Candidate(1, "", default, default, data), witness);

@@ -8,6 +8,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.VirtualTime;
 using QuilActors.Tests.Shared;
 
@@ -134,7 +135,7 @@ public sealed class ProofChainTests
         readonly Dictionary<Bytes32, Frame> _proposed = [];
         readonly List<FrameNode> _appended = [];
         readonly List<object> _told = [];
-        MasterLine _line;
+        PulseWindow _line;
         ActorSystem? _system;
         IActorRef _chain = ActorRefs.Nobody;
         IActorRef _listener = ActorRefs.Nobody;
@@ -162,7 +163,7 @@ public sealed class ProofChainTests
             };
             _id = $"chain/{genesis.ShortFilter}";
             _rules = new ChainRules(genesis, _settings.Rewards);
-            _line = MasterLine.Empty(genesis.Profile.MasterDifficulty);
+            _line = PulseWindow.Empty(genesis.Profile.MasterDifficulty);
             Pulse();
             Reel = new TimeReel(_rules.First(_line), _settings.ReelFrames);
             Start();

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Crypto.Sodium;

@@ -34,11 +34,11 @@ public sealed class UnverifiedInputTests
         if (!isHonest)
             frame = WithInventedWork(world, frame, leader, judge);
         var reel = Child(judge, $"filter-{world.Genesis.ShortFilter}", "reel");
-        reel.Tell(new JudgeFrame(frame, null), ActorRefs.NoSender);
+        reel.Tell(new ValidateFrame(frame, null), ActorRefs.NoSender);
         Assert.Equal(isHonest, world.Run(isHonest ? 1 : 30, () => judge.Head == frame.Header.Number));
         if (isHonest)
             return;
-        var judged = Ask<FrameJudged>(judge, reel, new JudgeFrame(frame, null));
+        var judged = Ask<FrameValidated>(judge, reel, new ValidateFrame(frame, null));
         Assert.Contains("replica", judged.Reason);
     }
 

@@ -1,4 +1,3 @@
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Frames;
 

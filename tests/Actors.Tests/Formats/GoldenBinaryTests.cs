@@ -59,8 +59,8 @@ public sealed class GoldenBinaryTests
         ("market.ReleaseAllowance", Canonical.ToArray(new PricedRequest(new ReleaseAllowance(
             Hashes.Sha256([1]), Hashes.Sha256([2]), 3, 4)).ToRequest(default, 0, 5, default).Signed(new byte[32]))),
         ("1001:wallet.orders.2", SampleOrders()),
-        ("keys.object", Protocols.Os.ObjectKey.Wrap(
-            Protocols.Os.ObjectKey.WrappingKey(SampleKeys.Rotate().Newest.Span, default),
+        ("keys.object", Protocols.Files.Objects.ObjectKey.Wrap(
+            Protocols.Files.Objects.ObjectKey.WrappingKey(SampleKeys.Rotate().Newest.Span, default),
             default, new byte[32], new byte[12])),
         ("coins.pay", new Pay([Hashes.Sha256([1])], [new(Hashes.Sha256([2]), 3), new(Hashes.Sha256([4]), 5)])),
         ("market.Ticket", Canonical.ToArray(new PricedRequest(new Ticket(new(8, Hashes.Sha256([1])), 2, new byte[4], 3))

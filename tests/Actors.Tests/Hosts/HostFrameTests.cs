@@ -1,6 +1,6 @@
 using QuilActors.Actors.Hosts;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 

@@ -1,9 +1,8 @@
 using Akka.Actor;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Hosts;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Tests.Apps;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Hosts;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Tests.Services.Hosts;

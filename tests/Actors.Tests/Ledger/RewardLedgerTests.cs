@@ -1,5 +1,5 @@
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Admin.Journal;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Tests.Chain;
 using QuilActors.Protocols.Frames;

@@ -15,9 +15,9 @@ public sealed class SharedProverTests : ProvingTest
     [Fact]
     public void Another_machine_makes_the_proof_and_the_own_processor_stays_idle()
     {
-        var servant = Sys.ActorOf(NodeProps.Of(() => new ProofServant(Own)), ProofServant.Name);
+        var servant = Sys.ActorOf(NodeProps.Of(() => new ProofWorker(Own)), ProofWorker.Name);
         var prover = ChildOf(SharedProver.Props(Own, (start, owner) => Sys.ActorOf(
-            NodeProps.Of(() => new ProofErrand(((ExtendedActorSystem)Sys).Provider.DefaultAddress, start, owner)))));
+            NodeProps.Of(() => new RemoteProofJob(((ExtendedActorSystem)Sys).Provider.DefaultAddress, start, owner)))));
         foreach (var run in (ulong[])[1, 2])
         {
             prover.Tell(new StartVdf(run, Challenge, Short, Profile));
@@ -31,7 +31,7 @@ public sealed class SharedProverTests : ProvingTest
     [Fact]
     public void A_servant_goes_on_after_a_run_that_was_cancelled_or_refused()
     {
-        var servant = Sys.ActorOf(NodeProps.Of(() => new ProofServant(Own)));
+        var servant = Sys.ActorOf(NodeProps.Of(() => new ProofWorker(Own)));
         // Only the sender of a run can cancel it.
         TellAtOnce(servant, new ProofWanted(1, Challenge, 1_000_000, Profile.Name),
             new ProofSteered(1, ProofOrder.Cancel), new ProofWanted(2, Challenge, Short, "none"));

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Tests.Chain;

@@ -1,13 +1,15 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Oblivious;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Tests.Shards;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Oblivious;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Oblivious;

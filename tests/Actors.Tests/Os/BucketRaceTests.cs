@@ -1,5 +1,6 @@
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Actors.Tests.Os;
 
@@ -117,7 +118,7 @@ public sealed class BucketRaceTests
         await _net[0].AskAsync<BucketSet>(new SetBucket("docs", BucketSetting.Versioning, "Enabled"));
         var answers = await Task.WhenAll(
             _net[1].AskAsync(new SetBucket("docs", BucketSetting.Versioning, "Suspended")),
-            _net[2].AskAsync(new SetBucket("docs", BucketSetting.Lock, Protocols.Os.Buckets.ObjectLock.Enabled)));
+            _net[2].AskAsync(new SetBucket("docs", BucketSetting.Lock, Protocols.Files.Objects.ObjectLock.Enabled)));
         Assert.Single(answers.OfType<BucketSet>());
     });
 

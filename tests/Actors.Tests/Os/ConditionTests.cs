@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Tests.Shards;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Actors.Tests.Os;
 

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Actors.Tests.Os;
 

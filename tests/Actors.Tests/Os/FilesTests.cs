@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Tests.Shards;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Tests.Shards;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;

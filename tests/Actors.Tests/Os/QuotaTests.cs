@@ -1,4 +1,6 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Tests.Shards;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Migrations;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Tests.Shards;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,7 +1,6 @@
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Actors.Tests.Os;
 

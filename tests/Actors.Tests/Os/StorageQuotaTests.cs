@@ -1,5 +1,5 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,9 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Tests.Os;
 
@@ -43,7 +41,7 @@ public sealed class TableClientTests : VirtualTest
     {
         Do(() => _call = new TableClient(TestActor) { OutwaitsOutages = isWorker }.CallAsync(Once.Idempotent()));
         Submit();
-        Run(Desk.LeaderWaitMax);
+        Run(RequestRouter.LeaderWaitMax);
         LastSender.Tell(new CallAnswered(Busy));
         Assert.Equal(isWorker, Awaiting(this).HasMessages);
     }

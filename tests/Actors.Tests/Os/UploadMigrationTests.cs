@@ -1,11 +1,14 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Migrations;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 

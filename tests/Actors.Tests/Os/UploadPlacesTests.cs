@@ -1,13 +1,15 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,9 +1,12 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Migrations;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Akka.Actor;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Shards;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Os;

@@ -3,22 +3,25 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit;
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Actors.Tests.Os;
@@ -152,7 +155,7 @@ sealed class VirtualFiles
             rollback.Publish(verdict);
             system.EventStream.Subscribe(system.ActorOf(NodeProps.Of(() => new WarningLog(this))), typeof(Warning));
             Bytes32[] members = [.. world._nodes.Select(node => node.Key)];
-            Shards = system.ActorOf(ShardRegion.Props(new ShardSettings
+            Shards = system.ActorOf(ShardManager.Props(new ShardSettings
             {
                 Signer = signer,
                 Blobs = _blobs,

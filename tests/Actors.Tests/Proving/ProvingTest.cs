@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Vdf;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Proving;

@@ -118,7 +118,7 @@ public sealed class VdfVerifierPoolTests : ProvingTest
     [Fact]
     public void A_servant_vouches_for_a_valid_proof_of_a_known_profile_only()
     {
-        var servant = Sys.ActorOf(NodeProps.Of(() => new CheckServant(VdfVerifierPool.Props(Arithmetics, null))));
+        var servant = Sys.ActorOf(NodeProps.Of(() => new VerificationWorker(VdfVerifierPool.Props(Arithmetics, null))));
         var wanted = new CheckWanted(Challenge, Difficulty, Prove(Challenge), Profile.Name);
         Assert.Equal([true, false, false],
             new[] { wanted, wanted with { Difficulty = 101 }, wanted with { Profile = "none" } }.Select(one =>

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Migrations;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Shards;

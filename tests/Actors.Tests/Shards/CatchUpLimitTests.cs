@@ -1,8 +1,10 @@
 using Akka.Actor;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -19,9 +21,10 @@ public sealed class CatchUpLimitTests
         var (sender, pages) = (new SnapshotSender(_replica), 0);
         for (var from = 0u; from < 2500; pages++)
         {
-            sender.Answer(default, new GetPast(0, _replica.Versions, from));
-            var reply = Assert.IsType<PastReply>(sender.Answer(default, new GetPast(0, _replica.Versions, from)));
-            Assert.True(ShardPast.TryRead(reply.Page, out var page));
+            sender.Answer(default, new GetSnapshotPage(0, _replica.Versions, from));
+            var reply = Assert.IsType<SnapshotPageReply>(
+                sender.Answer(default, new GetSnapshotPage(0, _replica.Versions, from)));
+            Assert.True(ShardSnapshot.TryRead(reply.Page, out var page));
             from += (uint)page!.Ops.Count;
         }
         Assert.InRange(pages, 3, 4);

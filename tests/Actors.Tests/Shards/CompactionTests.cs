@@ -1,18 +1,19 @@
 using Akka.Persistence;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Admin.Journal;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Lsm;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Postgres;
-using QuilActors.Storage.Shelves;
 using QuilActors.Tests.Shared;
 using Xunit.Abstractions;
 using Statements = QuilActors.Protocols.Hypergraph.Rdf.Statements;
@@ -55,7 +56,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         await using var store = SqliteStore.Open(Path.Combine(_folder.FullName, "journal.db"));
         var atoms = Tier.Count(fast: Few, all: Few, soak: 201_000);
         if (atoms > Few)
-            Node.Tune = static settings => settings with { PastEventBytes = 256 << 10, LooseBytes = 48 << 20 };
+            Node.Tune = static settings => settings with { PastEventBytes = 256 << 10, MemtableBytes = 48 << 20 };
         await OverwriteAndRebuildAsync(store.Database, atoms);
     }
 
@@ -287,7 +288,7 @@ public sealed class CompactionTests(ITestOutputHelper output) : IAsyncDisposable
         if (Node.IsUp)
             await Node.StopAsync();
         _lsmFolder += losesLsm ? 1 : 0;
-        Node.Start(lsm: new ShelfFolder(Path.Combine(_folder.FullName, $"{_lsmFolder}")));
+        Node.Start(lsm: new LsmFolder(Path.Combine(_folder.FullName, $"{_lsmFolder}")));
         await Node.AskShardsAsync<ShardsSynced>(new SyncShards());
     }
 

@@ -1,14 +1,15 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 using QuilActors.TestKit;
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -42,7 +43,7 @@ public sealed class CurrentMembersTests
                 Members = [Signers[0].PublicKey],
                 ShardBits = 0,
             };
-            var region = system.ActorOf(ShardRegion.Props(settings));
+            var region = system.ActorOf(ShardManager.Props(settings));
             region.Tell(new SetMembers([.. Signers.Select(static signer => signer.PublicKey)]));
             await system.Delay(TimeSpan.FromSeconds(1));
             system.Stop(region);
@@ -51,7 +52,7 @@ public sealed class CurrentMembersTests
             byte[] data = [1];
             (Props Props, object Request) restarted = actor switch
             {
-                "region" => (ShardRegion.Props(settings), new SyncShards()),
+                "region" => (ShardManager.Props(settings), new SyncShards()),
                 "shard" => (ShardActor.Props(
                         settings, 0, await settings.Leases.Acquire(new ShardId(0), default), ActorRefs.Nobody),
                     new WriteOps(0, [new RemoveAtom(AtomKey.Vertex(Vocabulary.App, Vocabulary.App), 0)], [])),

@@ -1,6 +1,5 @@
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Consensus;
@@ -56,7 +55,7 @@ public sealed class EntryTests
             {
                 Assert.True(Canonical.TryRead<ShardUpdate>(request!.Body.Span, out var update));
                 Assert.True(AreSigned(update, cluster.Members));
-                proposed[update.Entry.ShardId] = EntryDesk.VersionsOf(update.Cut);
+                proposed[update.Entry.ShardId] = EntryProposer.VersionsOf(update.Cut);
                 if (!writing.IsCompleted)
                     Interlocked.Increment(ref during);
             }
@@ -126,13 +125,13 @@ public sealed class EntryTests
         await using var cluster = new TestCluster(3);
         await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
         await cluster[0].UploadAsync("docs", "k", Bytes(4 * FilesLimits.BlockBytes));
-        await VisibleAsync(cluster[0], Protocols.Os.Vocabulary.FileBlocks, true);
+        await VisibleAsync(cluster[0], Protocols.Hypergraph.Schemas.Vocabulary.FileBlocks, true);
         await cluster[1].AskShardsAsync<object>(new SyncShards());
-        await VisibleAsync(cluster[1], Protocols.Os.Vocabulary.FileBlocks, true);
+        await VisibleAsync(cluster[1], Protocols.Hypergraph.Schemas.Vocabulary.FileBlocks, true);
         await cluster[1].StopAsync();
         cluster[1].Start();
         await cluster[1].AskShardsAsync<object>(new SyncShards());
-        await VisibleAsync(cluster[1], Protocols.Os.Vocabulary.FileBlocks, true);
+        await VisibleAsync(cluster[1], Protocols.Hypergraph.Schemas.Vocabulary.FileBlocks, true);
     }
 
     static async Task VisibleAsync(TestNode node, string type, bool visible)

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Tests.Os;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Actor;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
+using QuilActors.Storage.Lsm;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Shelves;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -17,7 +17,7 @@ public sealed class LsmCloseTests : IDisposable
     public async Task A_shard_closes_its_files_before_anyone_learns_that_it_stopped()
     {
         await using var cluster = new TestCluster(1);
-        var (node, store) = (cluster[0], new ObservedStore(new ShelfFolder(_folder.FullName)));
+        var (node, store) = (cluster[0], new ObservedStore(new LsmFolder(_folder.FullName)));
         await node.StopAsync();
         node.Start(lsm: store);
         await node.AskAsync<BucketCreated>(new CreateBucket("docs"));
@@ -41,12 +41,12 @@ public sealed class LsmCloseTests : IDisposable
         public override void SendSystemMessage(ISystemMessage message) => onStopped();
     }
 
-    sealed class ObservedStore(IShelfStore inner) : IShelfStore
+    sealed class ObservedStore(ILsmStore inner) : ILsmStore
     {
-        public TaskCompletionSource<(IInternalActorRef Shard, IShelfFiles Files)> First { get; } =
+        public TaskCompletionSource<(IInternalActorRef Shard, ILsmFiles Files)> First { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public IShelfFiles Open(uint shard, Action onDamage)
+        public ILsmFiles Open(uint shard, Action onDamage)
         {
             var files = inner.Open(shard, onDamage);
             First.TrySetResult(((IInternalActorRef)ActorCell.GetCurrentSelfOrNoSender()!, files));

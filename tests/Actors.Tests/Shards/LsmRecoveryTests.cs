@@ -1,9 +1,9 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Hypergraph.Shelves;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -139,7 +139,7 @@ public sealed class LsmRecoveryTests : IAsyncDisposable, IAsyncLifetime
     {
         try
         {
-            return ShelfList.Read(File.ReadAllBytes(manifest), static (number, length) => new Unread(number, length))
+            return LsmManifest.Read(File.ReadAllBytes(manifest), static (number, length) => new Unread(number, length))
                 ?.Atoms.StatementCount ?? 0;
         }
         catch (FileNotFoundException)

@@ -1,5 +1,6 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;

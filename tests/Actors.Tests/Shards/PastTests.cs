@@ -1,6 +1,5 @@
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Tests.Shared;
 

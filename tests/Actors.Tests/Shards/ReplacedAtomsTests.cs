@@ -1,6 +1,7 @@
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Actors.Tests.Shards;
 

@@ -1,12 +1,14 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit;
 using QuilActors.Tests.Shared;
 
@@ -30,7 +32,8 @@ public sealed class RestartTests
         await node.UploadAsync("docs", "after", [1, 2, 3]);
         Assert.Equal(new byte[3 * FilesLimits.BlockBytes], await node.ReadAsync("docs", "before"));
         Assert.Equal([1, 2, 3], await cluster[1].ReadAsync("docs", "after"));
-        var atoms = await node.AskShardsAsync<AtomList>(new ListAtoms(null, Protocols.Os.Vocabulary.File, 10));
+        var atoms = await node.AskShardsAsync<AtomList>(
+            new ListAtoms(null, Protocols.Hypergraph.Schemas.Vocabulary.File, 10));
         Assert.Equal(2, atoms.Items.Count);
     }
 
@@ -43,7 +46,7 @@ public sealed class RestartTests
         using var system = NodeSystem.Create("node", new EventStoresSetup(journal, new MemorySnapshots()));
         ShardCodecs.Register(system);
         var isAsked = new TaskCompletionSource();
-        var shards = system.ActorOf(ShardRegion.Props(new ShardSettings
+        var shards = system.ActorOf(ShardManager.Props(new ShardSettings
         {
             Signer = own,
             Blobs = new MemoryBlobs(),

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Actors.Tests.Shards;
 

@@ -2,9 +2,10 @@ using Akka.Actor;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -56,7 +57,7 @@ public sealed class ShardMigrationTests : VirtualTest
                     case GetShardLogState:
                         Sender.Tell(new ShardLogState(parent.Versions, parent.Past, 0));
                         break;
-                    case RemoteRequest { Request: GetPast get }:
+                    case RemoteRequest { Request: GetSnapshotPage get }:
                         test._pages++;
                         Sender.Tell(new SendResponse(teller.Answer(Bytes32.Zero, get).Encode()));
                         break;

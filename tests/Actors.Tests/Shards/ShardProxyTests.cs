@@ -1,11 +1,11 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;

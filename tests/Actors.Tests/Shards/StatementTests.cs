@@ -1,10 +1,11 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -80,7 +81,7 @@ public sealed class StatementTests : IDisposable
     static async Task<string> AskAsync(GraphDatabase graphs, string text)
     {
         using var turn = await graphs.EnterAsync(default);
-        var query = new Query(text, turn.Request());
+        var query = new ParsedQuery(text, turn.Request());
         return await turn.ReadAsync(
             source => string.Join(' ', query.Select(source).SelectMany(row => row).Select(term => term!.Text)));
     }

@@ -1,10 +1,11 @@
 using System.Buffers;
 using Akka.Actor;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Quotas;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Shelves;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Indexes;
@@ -25,7 +26,7 @@ public sealed class StoredIndexTests : IDisposable
     readonly IndexStore _store;
     readonly List<Batch> _tail = [];
     readonly List<Action> _closers = [];
-    (ShardPast Past, AtomMap Atoms)? _manifest;
+    (ShardSnapshot Past, AtomMap Atoms)? _manifest;
     ShardReplica _replica = null!;
     BlobHolds _holds = null!;
     int _facts;
@@ -158,7 +159,7 @@ public sealed class StoredIndexTests : IDisposable
         var obsolete = files.Create();
         obsolete.Append(new byte[bytes]);
         obsolete.Complete();
-        files.Propose(new ShelfList(default, _replica.Shelve().Past, AtomMap.Empty()));
+        files.Propose(new LsmManifest(default, _replica.Shelve().Past, AtomMap.Empty()));
         files.Confirm();
         GC.KeepAlive(obsolete);
         Assert.Equal(expected, reclaimed);
@@ -228,7 +229,7 @@ public sealed class StoredIndexTests : IDisposable
 
     void Flush()
     {
-        _manifest = (_replica.Shelve().Past, ShelfWriter.Write(_replica.State.Atoms, Rules, _lsm));
+        _manifest = (_replica.Shelve().Past, LsmWriter.Write(_replica.State.Atoms, Rules, _lsm));
         _tail.Clear();
         new ShardIndex(_replica).Commit();
     }

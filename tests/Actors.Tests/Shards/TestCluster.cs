@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
@@ -12,8 +13,9 @@ using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Lsm;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Shelves;
 using QuilActors.TestKit;
 using QuilActors.Tests.Shared;
 
@@ -131,20 +133,20 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
 
     public FilesQuota Quota { get; set; } = new();
 
-    public void Start(StateVerdict? verdict = null, IShelfStore? lsm = null)
+    public void Start(StateVerdict? verdict = null, ILsmStore? lsm = null)
     {
         _system = NodeSystem.Create("node", Stores);
         ShardCodecs.Register(_system);
         RollbackStatus.Of(_system).Publish(verdict ?? StateVerdict.Intact);
         LevelStatus.Of(_system).Raise(cluster.Level);
         var net = _system.ActorOf(NodeProps.Of(() => new TestNet(cluster, Peer)), "net");
-        Shards = _system.ActorOf(ShardRegion.Props(Tune(new ShardSettings
+        Shards = _system.ActorOf(ShardManager.Props(Tune(new ShardSettings
         {
             Signer = signer,
             Indexes = Indexes,
             Blobs = Blobs,
-            Shelves = Shelves is null ? lsm : new ShelfFolder(Shelves),
-            LooseBytes = 64 << 10,
+            Shelves = Shelves is null ? lsm : new LsmFolder(Shelves),
+            MemtableBytes = 64 << 10,
             PastEventBytes = Shelves is null ? 1 << 20 : 8 << 10,
             Leases = Spread?.Invoke(this) ?? Leases,
             Net = net,
@@ -158,7 +160,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
         {
             Shards = Shards,
             Services = Services is null ? _system.DeadLetters : _system.ActorOf(Services),
-            Placement = new ShardPlacement(Protocols.Os.Vocabulary.App, 2),
+            Placement = new ShardPlacement(Protocols.Hypergraph.Schemas.Vocabulary.App, 2),
             ClusterKey = Enumerable.Repeat((byte)7, 32).ToArray(),
             RandomBytes = RandomNumberGenerator.GetBytes,
             Author = signer.PublicKey,

@@ -5,8 +5,8 @@ using QuilActors.Actors.Machines;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Machines;
+using QuilActors.Storage.Lsm;
 using QuilActors.Storage.Ports;
-using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -28,12 +28,12 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         _first = Machine(static (_, line) => line.Tell(new CloseLine()));
         _hall = NodeSystem.Create("hall", node.Stores);
         ShardCodecs.Register(_hall);
-        _seats = _hall.ActorOf(ShardHall.Props(new ShardSettings
+        _seats = _hall.ActorOf(RemoteShardSupervisor.Props(new ShardSettings
         {
             Signer = node.Signer,
             Blobs = node.Blobs,
-            Shelves = node.Shelves is null ? null : new ShelfFolder(node.Shelves + "-second"),
-            LooseBytes = 64 << 10,
+            Shelves = node.Shelves is null ? null : new LsmFolder(node.Shelves + "-second"),
+            MemtableBytes = 64 << 10,
             Leases = node.Leases,
             Net = ActorRefs.Nobody,
             Members = [node.Signer.PublicKey],
@@ -88,7 +88,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         var line = _second.ActorOf(Props.Empty);
         await line.GracefulStop(Deadlines.Shards);
         _seats.Tell(new TakeSeat(shard, line));
-        await _seats.Ask<HallLeft>(new LeaveHall(), Deadlines.Shards);
+        await _seats.Ask<ShardsHandedOff>(new HandOffShards(), Deadlines.Shards);
     }
 
     /// <summary>The second machine is gone without a word; what it had in memory is lost.</summary>
@@ -111,7 +111,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         var machine = new Machine { Name = "m", Host = "127.0.0.1", Port = 0 };
         var system = ActorSystem.Create(MachineSystem.Name, ConfigurationFactory.ParseString(
             "akka.remote.dot-netty.tcp.enable-ssl = off").WithFallback(MachineSystem.SettingsOf(machine, "127.0.0.1")));
-        system.ActorOf(NodeProps.Of(() => new LineDoor(take)), LineDoor.Name);
+        system.ActorOf(NodeProps.Of(() => new ShardChannelListener(take)), ShardChannelListener.Name);
         return system;
     }
 
@@ -120,9 +120,9 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         var taken = new TaskCompletionSource<FarLease?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lost = new CancellationTokenSource();
         IActorRef line = ActorRefs.Nobody;
-        _first.ActorSelection($"/user/{LineDoor.Name}").Tell(new OpenLine(
+        _first.ActorSelection($"/user/{ShardChannelListener.Name}").Tell(new OpenLine(
             ((ExtendedActorSystem)_second).Provider.DefaultAddress,
-            new ShardWanted((uint)shard.Number, 1, ShardHall.Words), new LineEvents
+            new ShardWanted((uint)shard.Number, 1, RemoteShardSupervisor.Words), new LineEvents
             {
                 Begun = one => line = one,
                 Taken = epoch => taken.TrySetResult(

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;
 

@@ -1,11 +1,12 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
 using QuilActors.Actors.Tests.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Spaces;
 using QuilActors.TestKit;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using QuilActors.Actors.Spaces;
 using QuilActors.Protocols.Files.Spaces;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Spaces;
 
 namespace QuilActors.Actors.Tests.Spaces;

@@ -1,5 +1,4 @@
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
 using QuilActors.Actors.Tests.Os;
 using QuilActors.Protocols.Files.Buckets;
@@ -15,7 +14,7 @@ public abstract class RelayTest
     protected const string Bucket = "relay";
     protected const int SpaceBytes = 1 << 20;
 
-    private protected static readonly RelaySettings Settings = new(IsEnabled: true, IsOpen: true, SpaceBytes, 1);
+    private protected static readonly SpaceRelaySettings Settings = new(IsEnabled: true, IsOpen: true, SpaceBytes, 1);
 
     private protected VirtualFiles Net { get; } = new();
 

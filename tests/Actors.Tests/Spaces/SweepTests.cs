@@ -1,10 +1,10 @@
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Spaces;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;

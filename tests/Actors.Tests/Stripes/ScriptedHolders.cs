@@ -5,7 +5,7 @@ using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Tests.Shards;
@@ -147,7 +148,7 @@ public sealed class StripedBlockTests
         await using var cluster = new TestCluster(1);
         var catalog = await FillAsync(cluster[0]);
         // A malformed message makes it throw.
-        cluster[0].Shards.Tell(new Actors.Chain.HeadChanged(null!, default, [], []));
+        cluster[0].Shards.Tell(new Actors.Contracts.HeadChanged(null!, default, [], []));
         await cluster[0].UploadAsync("docs", "later", [3]);
         Assert.Equal(17, await CatalogQuery.AskAsync(catalog, static (stripes, _) => stripes.UnstripedBytes));
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Admin;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 

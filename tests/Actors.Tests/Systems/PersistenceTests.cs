@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Systems;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Actors.Tests.Systems;

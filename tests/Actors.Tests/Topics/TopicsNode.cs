@@ -8,7 +8,7 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Topics;

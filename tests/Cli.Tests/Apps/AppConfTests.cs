@@ -1,7 +1,7 @@
 using System.Text;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;

@@ -1,6 +1,6 @@
 using QuilActors.Gateways.Builds;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 using QuilActors.Tests.Shared;

@@ -3,8 +3,8 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Builds;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Routes;
+using QuilActors.Protocols.Services;
 using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Tests.Apps;

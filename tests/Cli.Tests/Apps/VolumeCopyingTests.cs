@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 using QuilActors.Sandbox.Volumes;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using QuilActors.Actors.Comms;
+using QuilActors.Actors.Ports;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Migrations;
 using QuilActors.Host.Setup;
@@ -34,9 +34,9 @@ public sealed class ChatStreamsTests
         {
             var id = vault.StreamOf(name);
             var events = await database.Journal.Replay(id, 1, long.MaxValue, long.MaxValue)
-                .Select(row => (row.SequenceNumber, new SealedEvent(row.Message))).ToListAsync();
+                .Select(row => (row.SequenceNumber, new EncryptedEvent(row.Message))).ToListAsync();
             var (slot, last) = (await slots.Read(id), await database.Journal.Highest(id));
-            Assert.NotEmpty(SealedJournal.Open(name, key, vault.Entropy, slot, events, last)!.Parts());
+            Assert.NotEmpty(EncryptedJournal.Open(name, key, vault.Entropy, slot, events, last)!.Parts());
             Assert.Null(await slots.Read(name));
         }
 
@@ -52,7 +52,7 @@ public sealed class ChatStreamsTests
         await using var store = await PostgresStore.Open(
             new PostgresAddress(server.Folder, 5432, "postgres", PostgresServer.User, null, default, "chat"));
         var (database, slots) = (store.Database, new SnapshotKeySlots(store.Database.Snapshots));
-        await database.Journal.Write([new(Name, [new(7, 0, [1], 1001, SealedEvent.Manifest, "w")], null, 0)]);
+        await database.Journal.Write([new(Name, [new(7, 0, [1], 1001, EncryptedEvent.Manifest, "w")], null, 0)]);
         await slots.Write(Name, [2]);
 
         var vault = new Vault(slots, new byte[32], RandomNumberGenerator.GetBytes);

@@ -9,6 +9,7 @@ using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Cli.Tests.Encryption;
 

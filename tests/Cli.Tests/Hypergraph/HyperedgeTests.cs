@@ -1,6 +1,6 @@
 using QuilActors.Client;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using EdgeText = QuilActors.Cli.Hypergraph.EdgeText;
 
 namespace QuilActors.Cli.Tests.Hypergraph;

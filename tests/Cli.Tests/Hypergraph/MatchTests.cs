@@ -3,7 +3,7 @@ using System.Numerics;
 using QuilActors.Cli.Tests.Hypergraph.Generated;
 using QuilActors.Client;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Cli.Tests.Hypergraph;
 

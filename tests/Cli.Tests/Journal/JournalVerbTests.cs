@@ -3,6 +3,7 @@ using Akka.Actor;
 using QuilActors.Cli.Shell;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Journal;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using QuilActors.Cli.Oblivious;
 using QuilActors.Cli.Shell;
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Cli.Tests.Oblivious;
 

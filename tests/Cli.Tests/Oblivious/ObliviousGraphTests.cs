@@ -2,7 +2,7 @@ using QuilActors.Client;
 using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Cli.Tests.Oblivious;
 

@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Client;
 using QuilActors.Client.Endpoints;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
-using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Cli.Tests.Oblivious;
 

@@ -3,8 +3,8 @@ using System.Net;
 using System.Text.RegularExpressions;
 using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Comms.Chat;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os;
 using QuilActors.Cli.Shell;
 using QuilActors.Protocols.Routes;
 using QuilActors.Protocols.Wire;
@@ -107,7 +107,7 @@ public sealed partial class AdminRouteTests
 
     [Fact]
     public void The_declared_page_sizes_are_those_of_the_actors() => Assert.Equal<long>(
-        [ActorQuery.LimitMax, JournalDesk.PageMax, ReadLines.LimitMax, FilesLimits.ListItemsMax],
+        [ActorQuery.LimitMax, JournalAdmin.PageMax, ReadLines.LimitMax, FilesLimits.ListItemsMax],
         [ActorRoutes.Limit.Max, JournalRoutes.Limit.Max, ChatRoutes.Limit.Max, ObjectRoutes.Max.Max]);
 
     [Fact]

@@ -2,7 +2,7 @@ using System.Net;
 using Akka.Event;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Reference;
-using QuilActors.Gateways.Services;
+using QuilActors.Gateways;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Routes;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Cli.Shell;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;

@@ -18,7 +18,7 @@ public sealed class SimReplayTests
     [Theory]
     [InlineData("--until", "2000", "stopped at event 2000, ")]
     [InlineData("--break-on", "actor=n2/user/*,type=HeadChanged", ", before n2/user/")]
-    [InlineData("--break-on", "type=QuilActors.Actors.Chain.HeadChanged", ": HeadChanged {")]
+    [InlineData("--break-on", "type=QuilActors.Actors.Contracts.HeadChanged", ": HeadChanged {")]
     [InlineData("--break-on", "type=QuilActors.Actors.Topics.RouterActor+Flush,actor=/user/topics/router",
         "/user/topics/router: ")]
     [InlineData("--break-on", "type=RouterActor+Flush", "/user/topics/router: ")]

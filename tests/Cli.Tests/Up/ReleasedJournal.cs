@@ -4,8 +4,7 @@ using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Tests.Shared;
 

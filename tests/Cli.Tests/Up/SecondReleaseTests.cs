@@ -6,7 +6,7 @@ using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Lsm;
 using QuilActors.Tests.Shared;

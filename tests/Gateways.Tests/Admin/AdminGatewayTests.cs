@@ -354,7 +354,7 @@ public class AdminGatewayTests : IAsyncLifetime
         Assert.False(_server.Node.Feed.ChainStopped.IsCompleted);
         // Who answers has started, and listens.
         await _server.Node.Admin.Ask<ActorIdentity>(new Identify(null));
-        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Chain.ChainStopped("a vote for two frames"));
+        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Contracts.ChainStopped("a vote for two frames"));
         Assert.Equal("a vote for two frames",
             await _server.Node.Feed.ChainStopped.WaitAsync(Hang.Limit));
     }
@@ -475,7 +475,7 @@ public class AdminGatewayTests : IAsyncLifetime
     public async Task A_degraded_part_is_named_until_it_is_restored()
     {
         using var events = await OpenEventsAsync();
-        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Admin.SubjectDegraded("/user/shards",
+        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Contracts.SubjectDegraded("/user/shards",
             "disk full"));
         var (_, _, status) = await NextAsync(events,
             (type, data) => type == "overview" && data.GetProperty("phase").GetString() == "Degraded");
@@ -483,7 +483,7 @@ public class AdminGatewayTests : IAsyncLifetime
         using var open = new HttpClient { BaseAddress = _server.Url };
         using var ready = await open.GetAsync("/readyz");
         Assert.Equal(503, (int)ready.StatusCode);
-        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Admin.SubjectRestored("/user/shards"));
+        _server.Node.System.EventStream.Publish(new QuilActors.Actors.Contracts.SubjectRestored("/user/shards"));
         await NextAsync(events,
             (type, data) => type == "overview" && data.GetProperty("phase").GetString() == "Following");
     }

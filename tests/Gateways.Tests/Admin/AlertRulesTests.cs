@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Tests.Admin;

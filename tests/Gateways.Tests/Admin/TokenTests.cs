@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Tests.Apps;
 

@@ -3,10 +3,8 @@ using System.Security.Cryptography;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.Tests.Fakes;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 

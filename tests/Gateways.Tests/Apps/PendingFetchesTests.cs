@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Tests.Apps;

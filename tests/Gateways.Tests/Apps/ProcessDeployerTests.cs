@@ -1,7 +1,7 @@
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Routes;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Tests.Apps;

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Gateways.Tests.S3;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Tests.Apps;
@@ -37,7 +37,8 @@ public sealed class ReservedBucketTests : DocsBucketTests
     {
         await ReserveAsync(Server.Files);
         var rules = ((BucketInfo)Server.Files.Answer(new HeadBucket(AppNames.Bucket))).Rules;
-        Assert.False(rules.Allows(Ruling.Allow, new("admin", "s3:GetObject", "arn:aws:s3:::quil-apps/a", _ => null)));
+        Assert.False(
+            rules.Allows(PolicyDecision.Allow, new("admin", "s3:GetObject", "arn:aws:s3:::quil-apps/a", _ => null)));
         Assert.True(rules.Policy!.MayDeny("admin", "s3:ListBucket", "arn:aws:s3:::quil-apps"));
     }
 

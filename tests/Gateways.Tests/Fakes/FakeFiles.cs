@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Tests.Fakes;

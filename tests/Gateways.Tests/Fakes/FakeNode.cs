@@ -5,22 +5,24 @@ using Akka.Persistence;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Fakes;
@@ -105,11 +107,11 @@ sealed class FakeNode : IAsyncDisposable
         Hash((int)number + 100), 1, 3, 1234, 800_000_000, number == 0 ? null : 1000 + (long)(number % 7) * 20);
 
     /// <summary>This node, one that was silent, and one that wants to join; of no frame.</summary>
-    static MemberStanding Standing(MemberAim aim)
+    static MembershipStatus Standing(DesiredMembership aim)
     {
         MemberFact Fact(int key, MemberState state, ulong since, int position) => new(new Member(default,
             NodeIdentity.AddressOf(Hash(key)), Hash(key), 0, 5, state, 0), since, 0, position);
-        return new MemberStanding(aim, MemberState.Active, 0,
+        return new MembershipStatus(aim, MemberState.Active, 0,
             [Fact(1, MemberState.Active, 8, 0), Fact(5, MemberState.Evicted, 40, -1)], [Hash(6)], false);
     }
 
@@ -125,8 +127,8 @@ sealed class FakeNode : IAsyncDisposable
                 Finality = new FinalityState(new Checkpoint(0, Hash(100)), new Checkpoint(0, Hash(100)), node.Head,
                     3, 3, [Hash(2)], [], IsLate: true),
             }));
-            var aim = MemberAim.Member;
-            Receive<SetAim>(set =>
+            var aim = DesiredMembership.Member;
+            Receive<SetDesiredMembership>(set =>
             {
                 aim = set.Aim;
                 Sender.Tell(Standing(aim));

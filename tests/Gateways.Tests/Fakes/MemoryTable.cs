@@ -1,6 +1,4 @@
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Tests.Shared;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Tests.Shared;

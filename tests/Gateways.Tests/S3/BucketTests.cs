@@ -1,7 +1,7 @@
 using System.Reflection;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Http;
-using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Tests.Fakes;
 
 namespace QuilActors.Gateways.Tests.S3;

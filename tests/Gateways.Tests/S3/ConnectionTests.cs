@@ -1,5 +1,6 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Tests.Shared;

@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Tests.Shared;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Tests.Services;
 

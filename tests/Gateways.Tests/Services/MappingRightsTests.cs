@@ -1,8 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Tests.Services;
@@ -14,7 +13,8 @@ public sealed class MappingRightsTests
     {
         const string Arn = "arn:aws:lambda:us-east-1:123456789012:", Mapping = Arn + "event-source-mapping:1";
         const string Document = $$"""{"Statement":[{"Effect":"Allow","Action":"*","Resource":"{{Mapping}}"}]}""";
-        var user = Signer.Read(Signer.Write(new Principal("ann", "id", 1) { Held = [new("policy", Document)] }, "s"));
+        var user = AccessKeyOwner.Read(
+            AccessKeyOwner.Write(new Principal("ann", "id", 1) { Held = [new("policy", Document)] }, "s"));
         var none = new Dictionary<string, string>();
         var http = new AwsRequest(
             new DefaultHttpContext(), new("PUT", "/2015-03-31/event-source-mappings/1", "", none), none);

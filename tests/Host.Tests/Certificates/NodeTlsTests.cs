@@ -16,13 +16,13 @@ using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Ownership;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Certificates;
@@ -42,7 +42,7 @@ public sealed class NodeTlsTests : IAsyncLifetime
     {
         LocalAuthority.Prepare(_folder);
         var manifest = new AppManifest { Name = "shop", Http = new(true, [Shop], []) };
-        _apps.Set(new() { Serial = 1, Version = 1, Manifest = manifest, User = Signer.Root("") });
+        _apps.Set(new() { Serial = 1, Version = 1, Manifest = manifest, User = AccessKeyOwner.Root("") });
         return Task.CompletedTask;
     }
 

@@ -5,7 +5,7 @@ using QuilActors.Gateways.Certificates;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Tests.Shared;
 

@@ -9,7 +9,7 @@ using QuilActors.Host.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;

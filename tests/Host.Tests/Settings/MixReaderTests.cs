@@ -1,5 +1,5 @@
-using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 

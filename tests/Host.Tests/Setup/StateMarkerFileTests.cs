@@ -12,7 +12,7 @@ public sealed class StateMarkerFileTests : IDisposable
     [Fact]
     public async Task The_marker_outlives_the_data_and_belongs_to_one_key()
     {
-        var marker = new StateMarker(new StateStamp(1, 2, default), HasPeers: true);
+        var marker = new StateMarker(new RollbackCounter(1, 2, default), HasPeers: true);
         await Open("data").WriteAsync(marker);
         Directory.Delete(At("data"), recursive: true);
         Assert.Equal(marker, Open("data").Marker);
@@ -27,7 +27,7 @@ public sealed class StateMarkerFileTests : IDisposable
         {
             if (counter == 3)
                 File.Delete(At(StateMarkerFile.MarkerName));
-            var marker = new StateMarker(new StateStamp(1, counter, default), HasPeers: true);
+            var marker = new StateMarker(new RollbackCounter(1, counter, default), HasPeers: true);
             await file.WriteAsync(marker);
             Assert.Equal(marker, Open("data").Marker);
         }

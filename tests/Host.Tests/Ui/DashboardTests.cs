@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Host.Listeners;
 

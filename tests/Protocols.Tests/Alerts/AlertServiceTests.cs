@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Alerts;

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Alerts;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Alerts;
 

@@ -580,7 +580,7 @@ public sealed class ChainSyncTests
         readonly Dictionary<PeerId, SyncMessage> _asked = [];
         readonly Dictionary<PeerId, string> _heads = [];
         readonly ChainSync _sync;
-        readonly MasterLine _line;
+        readonly PulseWindow _line;
         readonly int _reelFrames;
         IReadOnlyList<ulong> _read = [];
         IReadOnlyList<MasterFrame> _imported = [];
@@ -632,7 +632,7 @@ public sealed class ChainSyncTests
                     break;
                 case "pulses":
                     _sync.OnPulse(Enumerable.Range(0, int.Parse(words[1]) + 1).Aggregate(
-                        MasterLine.Empty(_line.Difficulty), (line, number) => line.With(_line[(ulong)number])));
+                        PulseWindow.Empty(_line.Difficulty), (line, number) => line.With(_line[(ulong)number])));
                     break;
                 case "forged":
                     _sync.OnRefused(new MastersRefused(_imported[0].Number, IsForged: true));
@@ -697,7 +697,7 @@ public sealed class ChainSyncTests
                 case "judged":
                     var (end, start) = (_nodes[_heads[peer]], _nodes[_heads[peer].Replace("12", "8")]);
                     var begin = new ChainStart(start, _line[start.Header.MasterNumber], []);
-                    _sync.OnJudged(new BranchJudged(peer, end, begin,
+                    _sync.OnJudged(new BranchValidated(peer, end, begin,
                         0, Branch(_heads[peer]).ToDictionary(node => node.Number, node => node.Selector)));
                     break;
                 case "unjudged":
@@ -722,7 +722,7 @@ public sealed class ChainSyncTests
         void Judged(bool joined, FrameReject reject, bool waits)
         {
             var (header, before) = (_judged!.Header, _nodes[_own]);
-            _sync.OnJudged(new FrameJudged(header.HeaderHash(), header, Verdict.Ignore, joined, reject,
+            _sync.OnJudged(new FrameValidated(header.HeaderHash(), header, Verdict.Ignore, joined, reject,
                 waits ? "it waits" : "", waits));
             if (!joined)
                 return;
@@ -783,13 +783,13 @@ public sealed class ChainSyncTests
                         + (import.Drawn is null ? "all checked" : "some checked");
                 case ExpectFrame expect:
                     return $"expect {expect.Header.Number}";
-                case JudgeFrame judge:
+                case ValidateFrame judge:
                     _judged = judge.Frame;
                     return $"judge {judge.Frame.Header.Number}{(judge.IsSpared ? ", spared" : "")}";
                 case StoreFrames store:
                     _stored = store.Number;
                     return $"store up to {store.Number}";
-                case JudgeBranch judge:
+                case ValidateBranch judge:
                     return $"judge the branch of {Name(judge.Peer)}";
                 case TakeBranch take:
                     return $"go over to {_nodes.Single(pair => pair.Value == take.Start.Root).Key}, "

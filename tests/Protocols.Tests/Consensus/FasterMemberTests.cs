@@ -61,7 +61,7 @@ public sealed class FasterMemberTests(ITestOutputHelper output)
     {
         var chain = new TestChain(1, level: Unsalted);
         var (head, nonce) = (chain.First, 0UL);
-        var vote = chain.Wish(MemberWish.Level, chain.Genesis.MemberKeys[0], 0, ChainLevel.Encode(Salted));
+        var vote = chain.Wish(MemberRequestKind.Level, chain.Genesis.MemberKeys[0], 0, ChainLevel.Encode(Salted));
         for (var i = 0; i < 40; i++)
         {
             Assert.True(Canonical.TryRead<FrameNode>(Canonical.ToArray(head), out var restored));

@@ -35,8 +35,9 @@ public sealed class FrameNodeCodecTests
                 : [];
             var body = TestChain.Body(requests, work.Select(proof => proof.Summary()));
             MemberOp[] wishes = [.. _chain.Addresses.Select((member, place) => place == 0 && i < 20
-                ? _chain.Wish(MemberWish.Pause, _chain.KeyOf(member), node.Number)
-                : _chain.Wish(MemberWish.Admit, _chain.KeyOf(member), node.Number, TestChain.Fill((byte)(1 + i / 9))))
+                ? _chain.Wish(MemberRequestKind.Pause, _chain.KeyOf(member), node.Number)
+                : _chain.Wish(
+                    MemberRequestKind.Admit, _chain.KeyOf(member), node.Number, TestChain.Fill((byte)(1 + i / 9))))
                 .Where(_ => random.Next(5) == 0)];
             body = body with
             {

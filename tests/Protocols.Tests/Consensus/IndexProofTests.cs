@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Tests.Consensus;
 
 public sealed class IndexProofTests
 {
-    static readonly Protocols.Os.OsSchema Rules = new();
+    static readonly Protocols.Files.OsSchema Rules = new();
     static readonly ShardName Shard = new(TestChain.Fill(0xbb), 0);
 
     /// <param name="every">One atom in so many is there, the others were removed.</param>

@@ -55,7 +55,7 @@ public sealed class LevelVoteTests
     public void The_vote_of_a_member_that_has_paused_does_not_count()
     {
         Run(30, Votes(2, 0, 1));
-        Run(40, _chain.Wish(MemberWish.Pause, _chain.Genesis.MemberKeys[0], _head.Number));
+        Run(40, _chain.Wish(MemberRequestKind.Pause, _chain.Genesis.MemberKeys[0], _head.Number));
         Assert.Single(_head.State.PendingChanges.LevelVotes);
         Run(30, Votes(2, 2));
         Assert.Equal(1, _head.State.Level);
@@ -64,7 +64,7 @@ public sealed class LevelVoteTests
     [Fact]
     public void Only_an_active_member_is_supported_and_support_does_not_prolong_its_vote()
     {
-        var stranger = _chain.Wish(MemberWish.Level, _chain.Newcomer(9), 0, ChainLevel.Encode(2));
+        var stranger = _chain.Wish(MemberRequestKind.Level, _chain.Newcomer(9), 0, ChainLevel.Encode(2));
         var early = Votes(2, 0);
         Run(5);
         Assert.False(_chain.Rules.Members.IsValid(stranger, _head));
@@ -77,7 +77,8 @@ public sealed class LevelVoteTests
     [Fact]
     public void The_subject_of_a_vote_is_a_level_above_the_initial_one()
         => Assert.All([ChainLevel.Encode(0), ChainLevel.Encode(1), TestChain.Fill(2)], subject => Assert.False(
-            _chain.Rules.Members.IsSigned(_chain.Wish(MemberWish.Level, _chain.Genesis.MemberKeys[0], 0, subject))));
+            _chain.Rules.Members.IsSigned(
+                _chain.Wish(MemberRequestKind.Level, _chain.Genesis.MemberKeys[0], 0, subject))));
 
     [Fact]
     public void A_genesis_file_has_the_new_fields_only_if_they_are_set()
@@ -104,7 +105,7 @@ public sealed class LevelVoteTests
         => Assert.Equal(level, ChainLevel.AnnouncedBy(protocols.Split(' ')));
 
     MemberOp[] Votes(int level, params int[] members) => [.. members.Select(member => _chain.Wish(
-        MemberWish.Level, _chain.Genesis.MemberKeys[member], _head.Number, ChainLevel.Encode(level)))];
+        MemberRequestKind.Level, _chain.Genesis.MemberKeys[member], _head.Number, ChainLevel.Encode(level)))];
 
     /// <summary>The first frame includes the requests, whether or not an honest leader would.</summary>
     void Run(int frames, params MemberOp[] requests)

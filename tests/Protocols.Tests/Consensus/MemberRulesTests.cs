@@ -52,39 +52,39 @@ public sealed class MemberRulesTests
         }
     }
 
-    MemberOp Ask(MemberWish wish, Bytes32 key) => _chain.Wish(wish, key, _head.Number);
+    MemberOp Ask(MemberRequestKind wish, Bytes32 key) => _chain.Wish(wish, key, _head.Number);
 
     MemberOp[] Admit(int sponsors, Bytes32 key) => [.. Enumerable.Range(0, sponsors).Select(
-        member => _chain.Wish(MemberWish.Admit, Key(member), _head.Number, key))];
+        member => _chain.Wish(MemberRequestKind.Admit, Key(member), _head.Number, key))];
 
     void Join(Bytes32 key)
     {
         Until(() => StateOf(key) == MemberState.Joining, Admit(4, key));
-        Until(() => StateOf(key) == MemberState.Active, Ask(MemberWish.ConfirmJoin, key));
+        Until(() => StateOf(key) == MemberState.Active, Ask(MemberRequestKind.ConfirmJoin, key));
     }
 
     [Fact]
     public void A_leader_includes_one_change_at_a_time_and_only_if_it_was_signed_after_the_previous_one()
     {
-        MemberOp[] both = [Ask(MemberWish.Leave, Key(0)), Ask(MemberWish.Pause, Key(1))];
+        MemberOp[] both = [Ask(MemberRequestKind.Leave, Key(0)), Ask(MemberRequestKind.Pause, Key(1))];
         Assert.Equal([both[0]], MembershipStep.OneAtATime(_head.State, both));
         Run(1, both[0]);
         Assert.Empty(MembershipStep.OneAtATime(_head.State, [both[1]]));
         Until(() => Active == 3);
         Assert.Empty(MembershipStep.OneAtATime(_head.State, [both[1]]));
-        Assert.Single(MembershipStep.OneAtATime(_head.State, [Ask(MemberWish.Pause, Key(1))]));
+        Assert.Single(MembershipStep.OneAtATime(_head.State, [Ask(MemberRequestKind.Pause, Key(1))]));
     }
 
     [Fact]
     public void A_member_leaves_when_those_who_stay_hold_the_shards_and_vote_in_the_table()
     {
         Bytes32[] all = [Key(0), Key(1), Key(2)];
-        var before = MembershipStep.Of(Key(0), MemberAim.Out, MemberState.Active, all, hasJoined: false)!;
+        var before = MembershipStep.Of(Key(0), DesiredMembership.Out, MemberState.Active, all, hasJoined: false)!;
         Assert.False(before.IsHeldBy(all[..2]));
         Assert.True(before.IsHeldBy(all));
         Assert.False(before.IsAllowedBy(all[..2]));
         Assert.True(before.IsAllowedBy(all));
-        var after = MembershipStep.Of(Key(0), MemberAim.Out, MemberState.Leaving, all[1..], hasJoined: false)!;
+        var after = MembershipStep.Of(Key(0), DesiredMembership.Out, MemberState.Leaving, all[1..], hasJoined: false)!;
         Assert.False(after.IsAllowedBy(all));
         Assert.True(after.IsAllowedBy(all[1..]));
     }
@@ -100,9 +100,9 @@ public sealed class MemberRulesTests
         Run(24);
         Assert.Equal(5, _head.State.Checkpoints.Last().Voters.Length);
         Assert.True(_head.State.Final + 24 >= _head.Number);
-        Until(() => StateOf(_newcomer) == MemberState.Leaving, Ask(MemberWish.Leave, _newcomer));
+        Until(() => StateOf(_newcomer) == MemberState.Leaving, Ask(MemberRequestKind.Leave, _newcomer));
         Assert.Equal(4, Active);
-        Until(() => StateOf(_newcomer) == MemberState.Left, Ask(MemberWish.ConfirmLeave, _newcomer));
+        Until(() => StateOf(_newcomer) == MemberState.Left, Ask(MemberRequestKind.ConfirmLeave, _newcomer));
         Run(24);
         Assert.Equal(4, _head.State.Checkpoints.Last().Voters.Length);
     }
@@ -113,8 +113,8 @@ public sealed class MemberRulesTests
         Run(60, Admit(2, _newcomer));
         Assert.Null(StateOf(_newcomer));
         // Nobody joins by own word.
-        Assert.False(_chain.Rules.Members.IsValid(Ask(MemberWish.Join, _newcomer), _head));
-        Assert.False(_chain.Rules.Members.IsValid(Ask(MemberWish.ConfirmJoin, _newcomer), _head));
+        Assert.False(_chain.Rules.Members.IsValid(Ask(MemberRequestKind.Join, _newcomer), _head));
+        Assert.False(_chain.Rules.Members.IsValid(Ask(MemberRequestKind.ConfirmJoin, _newcomer), _head));
         Until(() => StateOf(_newcomer) == MemberState.Joining, Admit(3, _newcomer));
     }
 
@@ -131,7 +131,7 @@ public sealed class MemberRulesTests
     public void Sponsors_that_became_a_quorum_when_others_paused_admit_the_applicant()
     {
         Run(40, Admit(2, _newcomer));
-        Run(100, Ask(MemberWish.Pause, Key(2)), Ask(MemberWish.Pause, Key(3)));
+        Run(100, Ask(MemberRequestKind.Pause, Key(2)), Ask(MemberRequestKind.Pause, Key(3)));
         Assert.Equal((2, null), (Active, StateOf(_newcomer)));
         Sponsor(40, _ => [(_newcomer, true)]);
         Assert.Equal(MemberState.Joining, StateOf(_newcomer));
@@ -151,7 +151,7 @@ public sealed class MemberRulesTests
         {
             Run(1, [.. Enumerable.Range(0, 4).Select(member
                 => Admissions.Next(ChainHashes.AddressOf(Key(member)), applicantsOf(member), _head) is { } key
-                    ? _chain.Wish(MemberWish.Admit, Key(member), _head.Number, key) : null).OfType<MemberOp>()]);
+                    ? _chain.Wish(MemberRequestKind.Admit, Key(member), _head.Number, key) : null).OfType<MemberOp>()]);
         }
     }
 
@@ -159,19 +159,19 @@ public sealed class MemberRulesTests
     public void A_wish_counts_once_its_frame_is_final()
     {
         _silent.UnionWith(_chain.Addresses.Take(2));
-        Run(40, Ask(MemberWish.Pause, Key(0)));
+        Run(40, Ask(MemberRequestKind.Pause, Key(0)));
         Assert.Equal(4, Active);
         _silent.Clear();
         Until(() => StateOf(Key(0)) == MemberState.Paused);
         Assert.Equal(3, Active);
-        Until(() => StateOf(Key(0)) == MemberState.Active, Ask(MemberWish.Resume, Key(0)));
+        Until(() => StateOf(Key(0)) == MemberState.Active, Ask(MemberRequestKind.Resume, Key(0)));
     }
 
     [Fact]
     public void Two_never_change_the_members_at_once_and_one_always_stays()
     {
         var changes = new List<ulong>();
-        MemberOp[] wishes = [.. Enumerable.Range(0, 4).Select(member => Ask(MemberWish.Pause, Key(member)))];
+        MemberOp[] wishes = [.. Enumerable.Range(0, 4).Select(member => Ask(MemberRequestKind.Pause, Key(member)))];
         for (var i = 0; i < 120; i++)
         {
             var before = Active;
@@ -195,8 +195,8 @@ public sealed class MemberRulesTests
         _silent.Clear();
         var key = _chain.KeyOf(silent);
         Assert.Equal(MemberState.Evicted, StateOf(key));
-        Until(() => StateOf(key) == MemberState.Joining, Ask(MemberWish.Join, key));
-        Until(() => StateOf(key) == MemberState.Active, Ask(MemberWish.ConfirmJoin, key));
+        Until(() => StateOf(key) == MemberState.Joining, Ask(MemberRequestKind.Join, key));
+        Until(() => StateOf(key) == MemberState.Active, Ask(MemberRequestKind.ConfirmJoin, key));
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class MemberRulesTests
         Assert.Equal(3, Active);
         // Let in again, it does not answer for that any more.
         Until(() => StateOf(accused) == MemberState.Joining, [.. _chain.Genesis.MemberKeys.Where(key => key != accused)
-            .Select(key => _chain.Wish(MemberWish.Admit, key, _head.Number, accused))]);
+            .Select(key => _chain.Wish(MemberRequestKind.Admit, key, _head.Number, accused))]);
         Assert.Empty(_chain.Rules.Members.Cut(_head, [evidence]));
     }
 
@@ -261,7 +261,7 @@ public sealed class MemberRulesTests
     {
         Assert.False(_chain.Rules.Members.IsValid(Revoke(0), _head));
         Until(() => _head.State.Level == ChainLevel.Safety, [.. _chain.Genesis.MemberKeys.Select(
-            key => _chain.Wish(MemberWish.Level, key, _head.Number, ChainLevel.Encode(ChainLevel.Safety)))]);
+            key => _chain.Wish(MemberRequestKind.Level, key, _head.Number, ChainLevel.Encode(ChainLevel.Safety)))]);
         Assert.False(_chain.Rules.Members.IsValid(Revoke(3), _head));
 
         Run(60, Revoke(0), Revoke(1));
@@ -269,15 +269,15 @@ public sealed class MemberRulesTests
         Until(() => StateOf(Key(3)) == MemberState.Kicked, Revoke(2));
         Assert.Empty(_head.State.PendingChanges.Admitted);
 
-        MemberOp Revoke(int voter) => _chain.Wish(MemberWish.Revoke, Key(voter), _head.Number, Key(3));
+        MemberOp Revoke(int voter) => _chain.Wish(MemberRequestKind.Revoke, Key(voter), _head.Number, Key(3));
     }
 
     [Fact]
     public void An_old_wish_never_counts_again()
     {
-        var pause = Ask(MemberWish.Pause, Key(0));
+        var pause = Ask(MemberRequestKind.Pause, Key(0));
         Until(() => StateOf(Key(0)) == MemberState.Paused, pause);
-        Until(() => StateOf(Key(0)) == MemberState.Active, Ask(MemberWish.Resume, Key(0)));
+        Until(() => StateOf(Key(0)) == MemberState.Active, Ask(MemberRequestKind.Resume, Key(0)));
         Assert.False(_chain.Rules.Members.IsValid(pause, _head));
         Assert.Equal(FrameReject.BadMembers, Reject(FrameBody.Empty with { Members = [pause] }));
     }

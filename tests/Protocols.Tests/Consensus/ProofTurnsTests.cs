@@ -95,9 +95,9 @@ public sealed class ProofTurnsTests
         network.Run(Cycle);
         network.Dropped.UnionWith(network.Chain.Genesis.ShardAddresses());
         network.Run(Cycle);
-        network.Change(MemberWish.Pause, MemberState.Paused);
+        network.Change(MemberRequestKind.Pause, MemberState.Paused);
         Assert.All(network.Run(Cycle), frame => Assert.Empty(frame.Missed));
-        network.Change(MemberWish.Resume, MemberState.Active);
+        network.Change(MemberRequestKind.Resume, MemberState.Active);
         var frames = network.Run(Cycle);
         Assert.Distinct(frames.Select(TurnOf));
         Assert.All(frames, frame => Assert.Equal(0UL, network.PaidIn(frame)));
@@ -110,7 +110,7 @@ public sealed class ProofTurnsTests
         var chain = network.Chain;
         network.Dropped.Add(chain.Shard);
         var votes = chain.Addresses.Order().Select(address => chain.Wish(
-            MemberWish.Level, chain.KeyOf(address), network.Head.Number, ChainLevel.Encode(ChainLevel.Stripes)));
+            MemberRequestKind.Level, chain.KeyOf(address), network.Head.Number, ChainLevel.Encode(ChainLevel.Stripes)));
         Assert.Equal(Cycle - 1, network.Next(FrameBody.Empty with { Members = [.. votes] }).Accepted.Count);
         for (var i = 0; i < 48; i++)
         {
@@ -221,7 +221,7 @@ public sealed class ProofTurnsTests
             Assert.Equal(shards.Length, Run(2)[^1].Committed.Count);
         }
 
-        public void Change(MemberWish wish, MemberState expected)
+        public void Change(MemberRequestKind wish, MemberState expected)
         {
             var sent = Next(FrameBody.Empty with { Members = [Chain.Wish(wish, Chain.KeyOf(_observed), Head.Number)] });
             while (Head.State.Ring.Find(default, _observed)!.Member.State != expected)

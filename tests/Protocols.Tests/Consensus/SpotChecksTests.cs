@@ -29,8 +29,8 @@ public sealed class SpotChecksTests
         return pulses;
     }
 
-    static MasterLine Line(params MasterFrame[] pulses)
-        => pulses.Aggregate(MasterLine.Empty(7), (line, pulse) => line.With(pulse));
+    static PulseWindow Line(params MasterFrame[] pulses)
+        => pulses.Aggregate(PulseWindow.Empty(7), (line, pulse) => line.With(pulse));
 
     [Theory]
     [InlineData(400, 101, true)]

@@ -33,7 +33,7 @@ sealed class TestChain
         if (recovery is { } from)
             Genesis = Genesis with { Recovery = new Recovery(Genesis.Filter, from, [.. Genesis.MemberKeys.Take(2)]) };
         Rules = new ChainRules(Genesis, new ScoreUnitReward(1_000, 160_000));
-        Masters = MasterLine.Empty(Genesis.Profile.MasterDifficulty);
+        Masters = PulseWindow.Empty(Genesis.Profile.MasterDifficulty);
         Pulse();
         First = Rules.First(Masters);
     }
@@ -42,7 +42,7 @@ sealed class TestChain
 
     public ChainRules Rules { get; }
 
-    public MasterLine Masters { get; private set; }
+    public PulseWindow Masters { get; private set; }
 
     public FrameNode First { get; }
 
@@ -143,7 +143,7 @@ sealed class TestChain
             : head.State.Ring.Active(default).Select(member => member.Address);
     }
 
-    public MemberOp Wish(MemberWish wish, Bytes32 key, ulong head, Bytes32 subject = default)
+    public MemberOp Wish(MemberRequestKind wish, Bytes32 key, ulong head, Bytes32 subject = default)
         => new MemberOp(Genesis.Filter, subject, wish, head, key, default).Signed(_seeds[key]);
 
     public static byte[] Chunk(uint index) => SHA512.HashData(BitConverter.GetBytes(index));

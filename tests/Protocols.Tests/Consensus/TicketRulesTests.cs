@@ -197,10 +197,10 @@ public sealed class TicketRulesTests
         var reel = new TimeReel(Market.Chain.First);
         foreach (var node in Market.Chain.Made)
             reel.Insert(node);
-        var judge = new FrameJudge(Market.Chain.Rules, default, reel, Market.Chain.Masters);
+        var judge = new FrameValidator(Market.Chain.Rules, default, reel, Market.Chain.Masters);
         var frame = Market.Chain.Make(
             Market.Head, TestChain.Body(Enumerable.Range(0, count).Select(_ => Market.Sign(_miner, Win()))));
-        var (now, asked, verdicts) = (frame.Header.Timestamp, 0, new List<FrameJudged>());
+        var (now, asked, verdicts) = (frame.Header.Timestamp, 0, new List<FrameValidated>());
 
         judge.On(frame, null, isSpared: false, now);
         while (judge.TryTake(out var decision))
@@ -209,7 +209,7 @@ public sealed class TicketRulesTests
                 judge.OnProof(proof.HeaderHash, VdfVerdict.Valid, now);
             else if (decision is CheckTicket ticket)
                 judge.OnProof(ticket.HeaderHash, VdfVerdict.OfToken(asked++ < valid), now);
-            else if (decision is FrameJudged judged)
+            else if (decision is FrameValidated judged)
                 verdicts.Add(judged);
         }
 

@@ -13,7 +13,7 @@ public sealed class UntrustedFrameTests
     readonly List<FrameDecision> _decisions = [];
     readonly FrameNode _root, _paying;
     readonly TimeReel _reel;
-    readonly FrameJudge _judge;
+    readonly FrameValidator _judge;
     Instant _now;
 
     public UntrustedFrameTests()
@@ -22,7 +22,7 @@ public sealed class UntrustedFrameTests
         _chain.Pulse();
         _paying = _chain.Extend(_root, WorkOn(_root));
         _reel = new TimeReel(_root);
-        _judge = new FrameJudge(_chain.Rules, default, _reel, _chain.Masters);
+        _judge = new FrameValidator(_chain.Rules, default, _reel, _chain.Masters);
         _now = _paying.Header.Timestamp + TimeSpan.FromMinutes(1);
     }
 
@@ -36,7 +36,7 @@ public sealed class UntrustedFrameTests
         Give(Altered(_paying, signature));
         Answer(_paying, WorkAudit.Confirmed);
         Assert.Equal([Verdict.Reject, Verdict.Reject, Verdict.Accept],
-            _decisions.OfType<FrameJudged>().Select(judged => judged.Verdict));
+            _decisions.OfType<FrameValidated>().Select(judged => judged.Verdict));
     }
 
     [Theory, MemberData(nameof(Alterations))]
@@ -115,7 +115,7 @@ public sealed class UntrustedFrameTests
 
     void Give(Frame frame, params FrameHeader[] successors)
     {
-        _judge.On(new JudgeFrame(frame, null) { Successors = successors }, _now);
+        _judge.On(new ValidateFrame(frame, null) { Successors = successors }, _now);
         Settle();
     }
 

@@ -33,9 +33,9 @@ public sealed class VoterTrailTests
     {
         var (old, key) = (_chain.Genesis.MemberKeys[founder], _chain.Newcomer((byte)(10 + founder)));
         Until(key, MemberState.Joining, [.. Head.State.Ring.Active(default).Select(
-            member => _chain.Wish(MemberWish.Admit, member.Member.PublicKey, Head.Number, key))]);
-        Until(key, MemberState.Active, _chain.Wish(MemberWish.ConfirmJoin, key, Head.Number));
-        Until(old, MemberState.Leaving, _chain.Wish(MemberWish.Leave, old, Head.Number));
+            member => _chain.Wish(MemberRequestKind.Admit, member.Member.PublicKey, Head.Number, key))]);
+        Until(key, MemberState.Active, _chain.Wish(MemberRequestKind.ConfirmJoin, key, Head.Number));
+        Until(old, MemberState.Leaving, _chain.Wish(MemberRequestKind.Leave, old, Head.Number));
         var changed = Head.Number;
         Until(() => Head.State.Final >= changed);
     }

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;

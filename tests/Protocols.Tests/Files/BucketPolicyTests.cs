@@ -1,7 +1,6 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
 
@@ -12,19 +11,19 @@ public sealed class BucketPolicyTests
     const string All = "'*'", Ann = "{'AWS':'arn:aws:iam::123456789012:user/ann'}", Account = "{'AWS':'123456789012'}";
 
     [Theory]
-    [InlineData("Allow", All, null, Ruling.Silent, true)]
-    [InlineData("Allow", All, "ann", Ruling.Deny, false)]
-    [InlineData("Allow", Ann, "ann", Ruling.Silent, true)]
-    [InlineData("Allow", Ann, "bob", Ruling.Silent, false)]
-    [InlineData("Allow", Ann, "bob", Ruling.Allow, true)]
-    [InlineData("Allow", Ann, null, Ruling.Silent, false)]
-    [InlineData("Allow", Account, "ann", Ruling.Silent, false)]
-    [InlineData("Deny", Ann, "ANN", Ruling.Allow, false)]
-    [InlineData("Deny", Account, "ann", Ruling.Allow, false)]
-    [InlineData("Deny", All, Call.Root, Ruling.Allow, false)]
-    [InlineData("Deny", Ann, Call.Root, Ruling.Allow, true)]
+    [InlineData("Allow", All, null, PolicyDecision.Silent, true)]
+    [InlineData("Allow", All, "ann", PolicyDecision.Deny, false)]
+    [InlineData("Allow", Ann, "ann", PolicyDecision.Silent, true)]
+    [InlineData("Allow", Ann, "bob", PolicyDecision.Silent, false)]
+    [InlineData("Allow", Ann, "bob", PolicyDecision.Allow, true)]
+    [InlineData("Allow", Ann, null, PolicyDecision.Silent, false)]
+    [InlineData("Allow", Account, "ann", PolicyDecision.Silent, false)]
+    [InlineData("Deny", Ann, "ANN", PolicyDecision.Allow, false)]
+    [InlineData("Deny", Account, "ann", PolicyDecision.Allow, false)]
+    [InlineData("Deny", All, Call.Root, PolicyDecision.Allow, false)]
+    [InlineData("Deny", Ann, Call.Root, PolicyDecision.Allow, true)]
     void A_deny_of_either_side_wins_and_else_an_allow_of_either(
-        string effect, string principal, string? user, Ruling own, bool allows)
+        string effect, string principal, string? user, PolicyDecision own, bool allows)
         => Assert.Equal(allows, Allows(Parse(effect, principal), user, own));
 
     [Fact]
@@ -81,17 +80,17 @@ public sealed class BucketPolicyTests
     }
 
     [Theory]
-    [InlineData("Allow", "Principal", Ruling.Allow, Ruling.Silent)]
-    [InlineData("Deny", "NotPrincipal", Ruling.Silent, Ruling.Deny)]
-    [InlineData("Deny", "Principal", Ruling.Deny, Ruling.Deny)]
-    void A_namesake_inherits_no_advantage(string effect, string element, Ruling named, Ruling namesake)
+    [InlineData("Allow", "Principal", PolicyDecision.Allow, PolicyDecision.Silent)]
+    [InlineData("Deny", "NotPrincipal", PolicyDecision.Silent, PolicyDecision.Deny)]
+    [InlineData("Deny", "Principal", PolicyDecision.Deny, PolicyDecision.Deny)]
+    void A_namesake_inherits_no_advantage(string effect, string element, PolicyDecision named, PolicyDecision namesake)
     {
         var document = $"{{'Statement':{{'Effect':'{effect}','{element}':{Ann},'Action':'*','Resource':'*'}}}}";
         var stored = new StoredPolicy(document.Replace('\'', '"'), 7).Encode();
         var access = new AccessRequest("ann", "s3:GetObject", "arn:aws:s3:::docs/a", _ => null);
         var rules = BucketPolicy.Load(stored, "docs").Rules;
-        Assert.Equal(named, rules.Judge((access with { PredecessorDeleted = 7 }).ToRequest()).Ruling);
-        Assert.Equal(namesake, rules.Judge((access with { PredecessorDeleted = 8 }).ToRequest()).Ruling);
+        Assert.Equal(named, rules.Judge((access with { PredecessorDeleted = 7 }).ToRequest()).Result);
+        Assert.Equal(namesake, rules.Judge((access with { PredecessorDeleted = 8 }).ToRequest()).Result);
         Assert.Throws<Refusal>(() => BucketPolicy.Parse(stored, "docs"));
     }
 
@@ -99,7 +98,7 @@ public sealed class BucketPolicyTests
     public void An_unreadable_stored_policy_denies_everything_but_its_replacement()
     {
         var rules = new BucketRules("docs", new Dictionary<Bytes32, string> { [Vocabulary.Policy] = "{" });
-        Assert.False(Allows(rules.Policy!, "ann", Ruling.Allow));
+        Assert.False(Allows(rules.Policy!, "ann", PolicyDecision.Allow));
         Assert.False(Allows(rules.Policy!, Call.Root));
         Assert.True(Allows(rules.Policy!, Call.Root, action: "s3:PutBucketPolicy"));
         Assert.Throws<Refusal>(() => rules.Checked("docs", Vocabulary.Policy, "{"));
@@ -110,6 +109,7 @@ public sealed class BucketPolicyTests
             + $"'Resource':'arn:aws:s3:::docs/*'{more}}}}}").Replace('\'', '"'), "docs");
 
     static bool Allows(
-        BucketPolicy policy, string? user, Ruling own = default, string action = "s3:GetObject", string? value = null)
+        BucketPolicy policy, string? user, PolicyDecision own = default, string action = "s3:GetObject",
+        string? value = null)
         => BucketPolicy.Allows(policy, own, new AccessRequest(user, action, "arn:aws:s3:::docs/a", _ => value));
 }

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;

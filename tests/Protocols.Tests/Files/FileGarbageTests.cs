@@ -1,7 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
 using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Hypergraph;

@@ -33,13 +33,13 @@ public sealed class BlobHoldsTests : ISchemaRules
         Write(holds, new RemoveAtom(Samples.V(1), 0));
         holds.OnCommitted(before);
         holds.OnHead(10);
-        holds.OnHead(10 + PastKeeper.SettledFrames);
+        holds.OnHead(10 + LogCompactor.SettledFrames);
         Assert.Equal(BlobStanding.Held, holds.StandingOf(Samples.Bytes(7)));
         holds.OnCommitted(_replica.Versions);
         holds.OnHead(20);
-        holds.OnHead(20 + PastKeeper.SettledFrames - 1);
+        holds.OnHead(20 + LogCompactor.SettledFrames - 1);
         Assert.False(holds.TryTakeReleased(out _));
-        holds.OnHead(20 + PastKeeper.SettledFrames);
+        holds.OnHead(20 + LogCompactor.SettledFrames);
         Assert.Equal(BlobStanding.Gone, holds.StandingOf(Samples.Bytes(7)));
         Assert.True(holds.TryTakeReleased(out var released));
         Assert.Equal(Samples.Bytes(7), released);
@@ -79,7 +79,7 @@ public sealed class BlobHoldsTests : ISchemaRules
     {
         var holds = new BlobHolds(_replica.State, this, isCommitted: true);
         Write(holds, new AddAtom(Samples.Vertex(1, 0, 7)), new RemoveAtom(Samples.V(1), 0));
-        for (var frame = 20UL; frame <= 20 + PastKeeper.SettledFrames; frame++)
+        for (var frame = 20UL; frame <= 20 + LogCompactor.SettledFrames; frame++)
         {
             Assert.Equal(BlobStanding.Held, holds.StandingOf(Samples.Bytes(7)));
             holds.OnCommitted(VersionVector.Empty);

@@ -1,8 +1,10 @@
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using Canonical = QuilActors.Protocols.Frames.Canonical;
 

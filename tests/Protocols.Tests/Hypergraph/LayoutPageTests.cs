@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Hypergraph;

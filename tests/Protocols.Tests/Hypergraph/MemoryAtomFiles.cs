@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Protocols.Tests.Hypergraph;
 

@@ -16,7 +16,7 @@ public sealed class OpSequenceTests
     public void Pages_of_a_past_are_no_longer_than_allowed_and_together_the_whole(int bytesMax)
     {
         var atoms = AtomMap.Empty().With(Samples.Random(new Random(1), 400));
-        var told = new PastPages(new ShardPast([], 0, default, OpSequence.Of([])), atoms);
+        var told = new SnapshotPages(new ShardSnapshot([], 0, default, OpSequence.Of([])), atoms);
         var pages = new List<OpSequence>();
         while (told.HasMore)
             pages.Add(told.Next(bytesMax).Ops);

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Protocols.Tests.Hypergraph;
 

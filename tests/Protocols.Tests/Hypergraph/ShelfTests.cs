@@ -1,7 +1,6 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Hypergraph.Shelves;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Hypergraph;
@@ -10,7 +9,7 @@ public sealed class ShelfTests
 {
     static readonly OsSchema Rules = new();
     static readonly ShardName Name = new(Samples.App, 0);
-    static readonly ShardPast NoPast = new([], 0, default, OpSequence.Of([]));
+    static readonly ShardSnapshot NoPast = new([], 0, default, OpSequence.Of([]));
 
     readonly MemoryAtomFiles _disk = new();
 
@@ -48,7 +47,7 @@ public sealed class ShelfTests
             if (random.Next(3) > 0)
                 shelved = Shelve(shelved);
             if (random.Next(4) == 0)
-                shelved = ShelfList.Read(List(Shelve(shelved)).ToArray(), _disk.Find)!.Atoms;
+                shelved = LsmManifest.Read(List(Shelve(shelved)).ToArray(), _disk.Find)!.Atoms;
             var earlier = maps[random.Next(maps.Count)];
             Assert.Equal(Changes(plain, earlier.Plain), Changes(shelved, earlier.Shelved));
             Assert.All(edits.Keys, key =>
@@ -99,19 +98,19 @@ public sealed class ShelfTests
         for (var at = 0; at < file.Count; at++)
         {
             file[at] ^= 0x10;
-            var read = ShelfList.Read(list, _disk.Find)!.Atoms;
+            var read = LsmManifest.Read(list, _disk.Find)!.Atoms;
             Assert.Throws<InvalidDataException>(() => (read.Root(Rules), read.All().Count()));
             file[at] ^= 0x10;
         }
         for (var at = 0; at < list.Length; at++)
         {
             list[at] ^= 0x10;
-            Assert.Null(ShelfList.Read(list, _disk.Find));
-            Assert.Null(ShelfList.Read(list.AsSpan(0, at), _disk.Find));
+            Assert.Null(LsmManifest.Read(list, _disk.Find));
+            Assert.Null(LsmManifest.Read(list.AsSpan(0, at), _disk.Find));
             list[at] ^= 0x10;
         }
         file.RemoveAt(0);
-        Assert.Null(ShelfList.Read(list, _disk.Find));
+        Assert.Null(LsmManifest.Read(list, _disk.Find));
     }
 
     /// <summary>Files of an earlier program would be misread.</summary>
@@ -172,7 +171,7 @@ public sealed class ShelfTests
     static string Text(AtomHistory? atom)
         => atom is null ? "" : $"{atom.Key.Id.Data.Prefix} {atom.Ops.Count} {atom.Traits}";
 
-    static ShelfList List(AtomMap atoms) => new(default, NoPast, atoms);
+    static LsmManifest List(AtomMap atoms) => new(default, NoPast, atoms);
 
     static AtomHistory Said(int number) => Atom(number, 2);
 
@@ -194,5 +193,5 @@ public sealed class ShelfTests
             .Find(content.Key)!;
     }
 
-    AtomMap Shelve(AtomMap atoms) => ShelfWriter.Write(atoms, Rules, _disk.Create());
+    AtomMap Shelve(AtomMap atoms) => LsmWriter.Write(atoms, Rules, _disk.Create());
 }

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Commitments;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;

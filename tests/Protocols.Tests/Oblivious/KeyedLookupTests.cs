@@ -1,5 +1,5 @@
+using QuilActors.Protocols.Files.Oblivious;
 using QuilActors.Protocols.Oblivious;
-using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Protocols.Tests.Oblivious;
 

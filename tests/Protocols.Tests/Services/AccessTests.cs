@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Tests.Services;
 
@@ -38,11 +38,11 @@ public sealed class AccessTests
     public void A_key_signs_while_it_is_active_and_a_guessed_id_is_never_asked_for()
     {
         var AccessKeyId = $"{_iam.Do("CreateAccessKey", new { UserName })["AccessKey"]!["AccessKeyId"]}";
-        var question = Signer.Question(_iam.World.Account, AccessKeyId)!;
-        Assert.Equal(40, Signer.Of(_iam.Node.Ask(question))!.Secret.Length);
+        var question = AccessKeyOwner.Question(_iam.World.Account, AccessKeyId)!;
+        Assert.Equal(40, AccessKeyOwner.Of(_iam.Node.Ask(question))!.Secret.Length);
         _iam.Do("UpdateAccessKey", new { AccessKeyId, Status = "Inactive" });
-        Assert.Null(Signer.Of(_iam.Node.Ask(question)));
-        Assert.Null(Signer.Question(_iam.World.Account, "AKQAAAAAAAAAAAAAAAAA"));
+        Assert.Null(AccessKeyOwner.Of(_iam.Node.Ask(question)));
+        Assert.Null(AccessKeyOwner.Question(_iam.World.Account, "AKQAAAAAAAAAAAAAAAAA"));
     }
 
     [Theory]

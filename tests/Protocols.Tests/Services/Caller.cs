@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Keys;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Keys;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -11,7 +10,7 @@ namespace QuilActors.Protocols.Tests.Services;
 /// <summary>A client of one service, at one node.</summary>
 sealed record Caller(TableWorld World, string Service)
 {
-    readonly KeyShelf _shelf = new();
+    readonly KeyPairCache _shelf = new();
     readonly SeededBytes _bytes = new(7);
 
     public TableWorld.Node Node { get; init; } = World.Nodes[0];
@@ -35,7 +34,7 @@ sealed record Caller(TableWorld World, string Service)
             return Node.Ask(CallOf(action, input));
         try
         {
-            var plan = new KeyWork(CallOf(action, input), Signer.Root(""), World.Account, _shelf, _bytes.Next)
+            var plan = new KeyWork(CallOf(action, input), AccessKeyOwner.Root(""), World.Account, _shelf, _bytes.Next)
             { SaltsKeys = SaltsKeys }.Plan();
             return plan.Finish([.. plan.Questions.Select(Node.Ask)]);
         }

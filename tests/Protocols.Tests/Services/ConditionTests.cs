@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using static QuilActors.Protocols.Tests.Services.PolicyEngineTests;
@@ -49,11 +47,12 @@ public sealed class ConditionTests
         Put(Regional);
         _world.Store(tx => Users.Table.Save(tx, Users.Find(tx, "Ann")! with { AnyRegionPolicies = null }));
         _ann.Deny("kms:*");
-        Assert.Equal((false, Ruling.Silent), (Sends(_ann.Use("sqs"), Office), AtGateway()));
+        Assert.Equal((false, PolicyDecision.Silent), (Sends(_ann.Use("sqs"), Office), AtGateway()));
         Put(Regional);
-        Assert.Equal((true, Ruling.Allow), (Sends(_ann.Use("sqs"), Office), AtGateway()));
+        Assert.Equal((true, PolicyDecision.Allow), (Sends(_ann.Use("sqs"), Office), AtGateway()));
 
-        Ruling AtGateway() => Signer.Of(_sqs.Node.Ask(Signer.Question(_world.Account, _ann.KeyId)!))!
+        PolicyDecision AtGateway()
+            => AccessKeyOwner.Of(_sqs.Node.Ask(AccessKeyOwner.Question(_world.Account, _ann.KeyId)!))!
             .Judge("sqs:SendMessage", _world.Account.Arn("sqs", QueueUrl));
     }
 

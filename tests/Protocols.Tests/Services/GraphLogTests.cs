@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Graphs;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -163,7 +162,8 @@ public sealed class IamTests
         own.Refuses("NoSuchEntity", "AttachUserPolicy", new { UserName, PolicyArn = forbidden.Replace("/", "/x/") });
     }
 
-    Signer FindSigner() => Signer.Of(_iam.Node.Ask(Signer.Question(_iam.World.Account, _ann.KeyId)!))!;
+    AccessKeyOwner FindSigner()
+        => AccessKeyOwner.Of(_iam.Node.Ask(AccessKeyOwner.Question(_iam.World.Account, _ann.KeyId)!))!;
 
     string CreatePolicy(string name)
         => (string)_iam.Do(

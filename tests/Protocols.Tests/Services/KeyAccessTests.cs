@@ -1,5 +1,5 @@
 using System.Text.Json;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
 

@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Os.Keys;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Keys;
 
 namespace QuilActors.Protocols.Tests.Services;

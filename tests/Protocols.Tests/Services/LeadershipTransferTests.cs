@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 
@@ -63,9 +63,9 @@ public sealed class LeadershipTransferTests
     {
         var world = Elect(members);
         var (leader, began) = (world.Leader, world.Now);
-        Array.ForEach(world.Nodes, static node => node.Do(static desk => desk.Transfer.Leave()));
+        Array.ForEach(world.Nodes, static node => node.Do(static router => router.Transfer.Leave()));
         world.Run(0.02);
-        Assert.False(leader.Desk!.Transfer.IsUnderWay);
+        Assert.False(leader.Router!.Transfer.IsUnderWay);
         Assert.All(world.Nodes, static node => Assert.False(node.Ask(TableRead.Where).IsRefusal));
         Assert.Same(leader, world.Leader);
         Assert.InRange(world.Now - began, 0, 500);
@@ -80,7 +80,7 @@ public sealed class LeadershipTransferTests
         Spread(world, leaderMs: 600, othersMs: 200);
         CallForHalfAMinute(world);
         Assert.NotSame(old, world.Leader);
-        Assert.All(world.Nodes, static node => Assert.Empty(node.Desk!.Transfer.LeavingPeers));
+        Assert.All(world.Nodes, static node => Assert.Empty(node.Router!.Transfer.LeavingPeers));
 
         var submit = new Caller(world, "task").CallOf("Submit", new { Data = "x" });
         Assert.Equal(1, RoundTripsAt(world.Leader));
@@ -130,7 +130,7 @@ public sealed class LeadershipTransferTests
         foreach (var node in world.Nodes)
         {
             var ms = node == world.Leader ? leaderMs : othersMs;
-            (node.Latency, node.Desk!.Distance) = (ms / 2, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(ms)));
+            (node.Latency, node.Router!.Distance) = (ms / 2, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(ms)));
         }
     }
 
@@ -152,8 +152,8 @@ public sealed class LeadershipTransferTests
 
     static void Stop(TableWorld world, TableWorld.Node node)
     {
-        node.Do(static desk => desk.Transfer.Leave());
-        world.Run(10, () => !node.Desk!.Transfer.IsUnderWay);
+        node.Do(static router => router.Transfer.Leave());
+        world.Run(10, () => !node.Router!.Transfer.IsUnderWay);
         node.Crash();
     }
 }

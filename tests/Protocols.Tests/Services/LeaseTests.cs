@@ -14,7 +14,7 @@ public sealed class LeaseTests
         leases.Refuses(Conflict, "Acquire", new { Name, Owner });
         world.Run(15);
         world.Leader.Crash();
-        leases = leases with { Node = world.Nodes.First(node => node.Desk is not null) };
+        leases = leases with { Node = world.Nodes.First(node => node.Router is not null) };
         world.Run(19);
         leases.Refuses(Conflict, "Acquire", new { Name, Owner });
 

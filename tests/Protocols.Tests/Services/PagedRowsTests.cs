@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Tests.Hypergraph;
 using QuilActors.Tests.Shared;

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -65,10 +64,10 @@ public sealed class PolicyEngineTests
     public void An_unknown_value_never_grants_access(string condition)
     {
         var rest = Everything + ",'Condition':{" + condition + "}";
-        Assert.Equal((Ruling.Silent, Ruling.Deny), (Judge("Allow"), Judge("Deny")));
+        Assert.Equal((PolicyDecision.Silent, PolicyDecision.Deny), (Judge("Allow"), Judge("Deny")));
 
-        Ruling Judge(string effect)
-            => (Ann($"'Effect':'{effect}',{rest}") with { Context = null }).Decide("a:b", "*").Ruling;
+        PolicyDecision Judge(string effect)
+            => (Ann($"'Effect':'{effect}',{rest}") with { Context = null }).Decide("a:b", "*").Result;
     }
 
     [Theory]
@@ -101,15 +100,15 @@ public sealed class PolicyEngineTests
     }
 
     [Theory]
-    [InlineData("Resource", "event-source-mapping", Ruling.Deny)]
-    [InlineData("NotResource", "event-source-mapping", Ruling.Deny)]
-    [InlineData("NotResource", "function", Ruling.Allow)]
-    void Only_its_function_exempts_a_mapping_from_a_deny(string element, string kind, Ruling ruling)
+    [InlineData("Resource", "event-source-mapping", PolicyDecision.Deny)]
+    [InlineData("NotResource", "event-source-mapping", PolicyDecision.Deny)]
+    [InlineData("NotResource", "function", PolicyDecision.Allow)]
+    void Only_its_function_exempts_a_mapping_from_a_deny(string element, string kind, PolicyDecision ruling)
     {
         const string Arn = $"arn:aws:lambda:us-east-1:{Number}:";
         var ann = Ann(AllowAll, $"'Effect':'Deny','Action':'*','{element}':'{Arn}{kind}:*'");
         var request = new PolicyRequest(ann, "lambda:DeleteEventSourceMapping", Arn + "function:f", null);
-        Assert.Equal(ruling, PolicyEngine.JudgeOwn(request with { Mapping = Arn + "event-source-mapping:1" }).Ruling);
+        Assert.Equal(ruling, PolicyEngine.JudgeOwn(request with { Mapping = Arn + "event-source-mapping:1" }).Result);
     }
 
     internal static string Document(params string[] statements)

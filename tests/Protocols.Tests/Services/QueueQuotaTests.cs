@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -114,10 +113,10 @@ public sealed class QueueQuotaTests
     {
         Assert.Equal(5, Fill(Root, "a"));
         Root.Skip(60);
-        Assert.Equal("the queue 'a' uses over 90 % of its quota", Root.Node.Desk!.SpaceProblem);
+        Assert.Equal("the queue 'a' uses over 90 % of its quota", Root.Node.Router!.SpaceProblem);
         Consume("a");
         Root.Skip(60);
-        Assert.Null(Root.Node.Desk.SpaceProblem);
+        Assert.Null(Root.Node.Router.SpaceProblem);
     }
 
     [Fact]

@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
 

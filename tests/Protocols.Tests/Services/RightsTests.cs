@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
 

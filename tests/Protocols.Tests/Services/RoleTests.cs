@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
@@ -90,7 +88,7 @@ public sealed class RoleTests
     {
         var id = $"{Assume()["Credentials"]!["AccessKeyId"]}";
         Assert.All(Enumerable.Range(0, id.Length - 1), at => Assert.Null(
-            Signer.Question(_iam.World.Account, id.Remove(at, 1).Insert(at, id[at] == 'B' ? "C" : "B"))));
+            AccessKeyOwner.Question(_iam.World.Account, id.Remove(at, 1).Insert(at, id[at] == 'B' ? "C" : "B"))));
     }
 
     [Fact]
@@ -156,13 +154,13 @@ public sealed class RoleTests
         var iam = new Caller(world, "iam");
         iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = Trust("AWS", "*") });
         world.Store(tx => Roles.Table.Save(tx, Roles.Table.Find(tx, RoleName)! with { RootKey = world.RootKey }));
-        var serial = Roles.Table.Find(iam.Node.Desk!.LocalRows, RoleName)!.Serial;
+        var serial = Roles.Table.Find(iam.Node.Router!.LocalRows, RoleName)!.Serial;
         var id = KeyId(world.Account, "", $"{serial:x8}" + "7FFFFFFF" + "6162");
         Assert.NotNull(Lookup());
         world.RootKey++;
         Assert.Null(Lookup());
 
-        Signer? Lookup() => Signer.Of(iam.Node.Ask(Signer.Question(world.Account, id)!));
+        AccessKeyOwner? Lookup() => AccessKeyOwner.Of(iam.Node.Ask(AccessKeyOwner.Question(world.Account, id)!));
     }
 
     [Fact]
@@ -185,8 +183,8 @@ public sealed class RoleTests
         JsonNode As(Caller caller, string role) => caller.Do(
             "AssumeRole", new { RoleArn = world.Account.Arn("iam", "role/" + role), RoleSessionName })["Credentials"]!;
 
-        Signer? Lookup(JsonNode key)
-            => Signer.Of(iam.Node.Ask(Signer.Question(world.Account, $"{key["AccessKeyId"]}")!));
+        AccessKeyOwner? Lookup(JsonNode key)
+            => AccessKeyOwner.Of(iam.Node.Ask(AccessKeyOwner.Question(world.Account, $"{key["AccessKeyId"]}")!));
 
         bool Works(JsonNode key) => Lookup(key)?.Secret == $"{key["SecretAccessKey"]}";
     }
@@ -246,8 +244,8 @@ public sealed class RoleTests
 
     JsonObject Assume() => Sts.Do("AssumeRole", new { RoleArn, RoleSessionName });
 
-    Signer? Find(JsonObject assumed, TableWorld.Node? node = null) => Signer.Of((node ?? _iam.Node)
-        .Ask(Signer.Question(_iam.World.Account, $"{assumed["Credentials"]!["AccessKeyId"]}")!));
+    AccessKeyOwner? Find(JsonObject assumed, TableWorld.Node? node = null) => AccessKeyOwner.Of((node ?? _iam.Node)
+        .Ask(AccessKeyOwner.Question(_iam.World.Account, $"{assumed["Credentials"]!["AccessKeyId"]}")!));
 
     static string KeyId(Account account, string version, string hex) => "ASQA" + Base32.Encode(
         account.WithMac("temporary access key" + version, Convert.FromHexString(hex), 5)).ToUpperInvariant();

@@ -1,7 +1,6 @@
 using System.Globalization;
-using QuilActors.Protocols.Os.Schedules;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Protocols.Tests.Services;
 

@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -34,7 +34,7 @@ public sealed class TableTests
             if (random.Next(25) == 0)
                 Disturb(world, random.Next(2) == 0 ? world.Leader ?? Any() : Any());
             world.Run(random.NextDouble() / 2);
-            foreach (var node in world.Nodes.Where(node => node.Desk?.Leader == node.Key))
+            foreach (var node in world.Nodes.Where(node => node.Router?.Leader == node.Key))
                 Assert.True(leaders.TryAdd(node.Log.Term, node) || leaders[node.Log.Term] == node);
         }
         world.Loss = 0;
@@ -42,7 +42,7 @@ public sealed class TableTests
 
         Assert.True(stored.Count > 100 && leaders.Count > 2, $"{stored.Count} tasks, {leaders.Count} terms");
         Assert.All(stored, task => Assert.Equal(task.Value, $"{tasks.Do("Get", new { Id = task.Key })["Data"]}"));
-        Assert.Equal(world.Active.Select(node => node.Key).Order(), world.Leader!.Desk!.Voters);
+        Assert.Equal(world.Active.Select(node => node.Key).Order(), world.Leader!.Router!.Voters);
         AllDisksHaveTheLeadersRows(world);
 
         TableWorld.Node Any() => world.Nodes[random.Next(world.Nodes.Length)];

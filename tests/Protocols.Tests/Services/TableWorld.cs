@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services;
@@ -62,7 +60,7 @@ sealed class TableWorld
 
     public int LaterCopyParts { get; private set; }
 
-    public Node Leader => Nodes.Where(node => node.Desk?.Leader == node.Key).MaxBy(node => node.Log.Term)!;
+    public Node Leader => Nodes.Where(node => node.Router?.Leader == node.Key).MaxBy(node => node.Log.Term)!;
 
     public void After(long milliseconds, Action action) => _events.Enqueue(action, (Now + milliseconds, ++_order));
 
@@ -81,9 +79,9 @@ sealed class TableWorld
     public void Store(Action<TableTransaction> change)
     {
         var isStored = false;
-        Leader.Do(desk =>
+        Leader.Do(router =>
         {
-            var lead = ReplicaOf(desk).LeaderState!;
+            var lead = ReplicaOf(router).LeaderState!;
             var tx = new TableTransaction(lead.Rows, Account, Start.ToUnixTimeMilliseconds() + Now,
                 _bytes.Next, RowJson.Of);
             change(tx);
@@ -94,9 +92,9 @@ sealed class TableWorld
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_replica")]
-    static extern ref RaftReplica ReplicaOf(Desk desk);
+    static extern ref RaftReplica ReplicaOf(RequestRouter router);
 
-    public sealed class Node(TableWorld world, Bytes32 key) : IDeskOutput
+    public sealed class Node(TableWorld world, Bytes32 key) : IRequestRouterOutput
     {
         readonly Dictionary<Node, long> _lineFreeAt = [];
         long _deleted;
@@ -124,13 +122,13 @@ sealed class TableWorld
         public TableLog Log { get; private set; } = null!;
 
         /// <summary>Null while it is down.</summary>
-        public Desk? Desk { get; private set; }
+        public RequestRouter? Router { get; private set; }
 
         public StateVerdict Verdict { get; private set; } = StateVerdict.Intact;
 
         public bool IsExpelled { get; set; }
 
-        public void Crash() => Desk = null;
+        public void Crash() => Router = null;
 
         /// <summary>Copies the disk; the returned action crashes the node and puts the copy back.</summary>
         public Action Backup()
@@ -158,15 +156,15 @@ sealed class TableWorld
                 new RowPager(Messages.Prefix, Pages.Store, secret, world._bytes.Next) { BufferBytes = 128 << 10 });
             foreach (var (index, stored) in Disk.Index())
                 Log.Replay(_deleted + index + 1, stored);
-            var desk = Desk = new Desk(key, Log, world.Account, world._bytes.Next, world.Random, this);
-            world.After(world.Random.Next(250), () => Tick(desk));
+            var router = Router = new RequestRouter(key, Log, world.Account, world._bytes.Next, world.Random, this);
+            world.After(world.Random.Next(250), () => Tick(router));
         }
 
         public long Submit(Call call, Action<Answer> answered)
         {
             var ticket = ++world._order;
             world._callers[ticket] = answered;
-            Do(desk => desk.Submit(ticket, call));
+            Do(router => router.Submit(ticket, call));
             return ticket;
         }
 
@@ -178,26 +176,27 @@ sealed class TableWorld
             return answer!;
         }
 
-        public void Do(Action<Desk> input)
+        public void Do(Action<RequestRouter> input)
         {
-            if (Desk is not { } desk)
+            if (Router is not { } router)
                 return;
-            desk.At(new Instant(world.Start.AddMilliseconds(world.Now).UtcTicks), TimeSpan.FromMilliseconds(world.Now));
-            if (desk.Recovered == Verdict.Episode)
+            router.At(
+                new Instant(world.Start.AddMilliseconds(world.Now).UtcTicks), TimeSpan.FromMilliseconds(world.Now));
+            if (router.Recovered == Verdict.Episode)
                 Verdict = Verdict with { Learners = StateParts.None };
-            (desk.Level, desk.Quotas, desk.RootKey) = (world.Level, world.Quotas, world.RootKey);
-            desk.OnVerdict(Verdict);
-            input(desk);
-            desk.Flush();
+            (router.Level, router.Quotas, router.RootKey) = (world.Level, world.Quotas, world.RootKey);
+            router.OnVerdict(Verdict);
+            input(router);
+            router.Flush();
             // A few at a time, so that a crash finds the journal beginning anywhere.
             for (var step = 0; step < 3 && _deleted < Log.Needless; step++, _deleted++)
                 Disk.Dequeue();
             if (Log.TakeWrite() is not [_, ..] events)
                 return;
-            Later(desk, Delay(), () =>
+            Later(router, Delay(), () =>
             {
                 events.ToList().ForEach(Disk.Enqueue);
-                Later(desk, 1, () => Do(_ => Log.OnWritten()));
+                Later(router, 1, () => Do(_ => Log.OnWritten()));
             });
         }
 
@@ -211,7 +210,7 @@ sealed class TableWorld
             var way = world.BytesPerSecond == 0 ? Delay() : (_lineFreeAt[other] = (1_000L * bytes.Length
                 / world.BytesPerSecond) + Math.Max(world.Now + 1, _lineFreeAt.GetValueOrDefault(other))) - world.Now;
             world.After(Math.Max(way + Math.Max(Latency, other.Latency), other.DeafUntil - world.Now),
-                () => other.Do(desk => desk.On(key, TableMessage.Decode(bytes)!)));
+                () => other.Do(router => router.On(key, TableMessage.Decode(bytes)!)));
         }
 
         public void Reply(long ticket, Answer answer)
@@ -224,19 +223,19 @@ sealed class TableWorld
 
         int Delay() => world.Random.Next(1, world.Random.NextDouble() < world.Loss ? 3_000 : 8);
 
-        void Later(Desk life, int milliseconds, Action action) => world.After(milliseconds, () =>
+        void Later(RequestRouter life, int milliseconds, Action action) => world.After(milliseconds, () =>
         {
-            if (Desk == life)
+            if (Router == life)
                 action();
         });
 
-        void Tick(Desk desk)
+        void Tick(RequestRouter router)
         {
-            desk.Members = new([.. world.Active.Select(node => node.Key)],
+            router.Members = new([.. world.Active.Select(node => node.Key)],
                 [.. world.Nodes.Except(world.Active).Select(node => node.Key)], world.AreFounders)
             { Expelled = [.. world.Nodes.Where(node => node.IsExpelled).Select(node => node.Key)] };
             Do(static one => one.OnTick());
-            Later(desk, 250, () => Tick(desk));
+            Later(router, 250, () => Tick(router));
         }
     }
 }

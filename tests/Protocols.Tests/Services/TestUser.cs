@@ -1,6 +1,6 @@
 using System.Text.Json;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Tests.Services;
 
@@ -16,12 +16,12 @@ sealed class TestUser
         _iam.Do("CreateUser", new { UserName = name });
         Put("Allow", allowed).Open();
         KeyId = $"{_iam.Do("CreateAccessKey", new { UserName = name })["AccessKey"]!["AccessKeyId"]}";
-        Signer = Signer.Of(_iam.Node.Ask(Signer.Question(world.Account, KeyId)!))!;
+        Signer = AccessKeyOwner.Of(_iam.Node.Ask(AccessKeyOwner.Question(world.Account, KeyId)!))!;
     }
 
     public string KeyId { get; }
 
-    public Signer Signer { get; }
+    public AccessKeyOwner Signer { get; }
 
     public Caller Use(string service) => _iam with { Service = service, User = _name };
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;

@@ -1,9 +1,10 @@
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

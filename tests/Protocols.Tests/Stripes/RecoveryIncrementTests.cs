@@ -1,6 +1,6 @@
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Stripes;
 

@@ -13,7 +13,7 @@ public sealed class OpenFrameTests
 {
     readonly ITestOutputHelper _output;
     readonly OpenMarket _open = new(holders: 0, founders: 3);
-    readonly FrameJudge _judge;
+    readonly FrameValidator _judge;
     readonly TimeReel _reel;
 
     public OpenFrameTests(ITestOutputHelper output)
@@ -23,7 +23,7 @@ public sealed class OpenFrameTests
         _reel = new TimeReel(Chain.First);
         foreach (var node in Chain.Made)
             _reel.Insert(node);
-        _judge = new FrameJudge(Chain.Rules, default, _reel, Chain.Masters);
+        _judge = new FrameValidator(Chain.Rules, default, _reel, Chain.Masters);
     }
 
     TestChain Chain => _open.Market.Chain;
@@ -37,7 +37,8 @@ public sealed class OpenFrameTests
     {
         var (entry, pool) = (Chain.Request(Chain.Update(4, Head.Number, 1), Head.Number + 1), new RequestPool());
         var level = Chain.Wish(
-            MemberWish.Level, Chain.Genesis.MemberKeys[0], Head.Number, ChainLevel.Encode(ChainLevel.Highest + 1));
+            MemberRequestKind.Level, Chain.Genesis.MemberKeys[0], Head.Number,
+            ChainLevel.Encode(ChainLevel.Highest + 1));
 
         Assert.Equal(FrameReject.None, Chain.Rules.CheckRequest(entry, Chain.First));
         Assert.Equal(FrameReject.BadRequest, Chain.Rules.CheckRequest(entry, Head));
@@ -59,7 +60,7 @@ public sealed class OpenFrameTests
         _judge.OnProof(Assert.Single(Take<CheckProof>()).HeaderHash, VdfVerdict.Valid, Now);
         _judge.OnProof(Assert.Single(Take<CheckSeedStep>()).HeaderHash, VdfVerdict.OfToken(isStepValid), Now);
 
-        Assert.Equal(isStepValid, Assert.Single(Take<FrameJudged>()).Joined);
+        Assert.Equal(isStepValid, Assert.Single(Take<FrameValidated>()).Joined);
     }
 
     [Theory]
@@ -70,7 +71,7 @@ public sealed class OpenFrameTests
         var checks = Gossip(Enumerable.Range(0, 20).Select(_ => Chain.Make(Head)));
         Assert.Equal(FrameGate.InValidationMax, checks.Count);
         checks.ForEach(check => _judge.OnProof(check.HeaderHash, VdfVerdict.OfToken(areValid), Now));
-        Assert.Equal(areValid, Take<TwinsFound>().Count > 0);
+        Assert.Equal(areValid, Take<EquivocationFound>().Count > 0);
 
         var next = Chain.Make(Head);
         Assert.Empty(Gossip([next]));
@@ -179,7 +180,7 @@ public sealed class OpenFrameTests
     List<CheckProof> Gossip(IEnumerable<Frame> frames)
     {
         foreach (var frame in frames)
-            _judge.On(new JudgeFrame(frame, null) { IsUnsolicited = true }, Now);
+            _judge.On(new ValidateFrame(frame, null) { IsUnsolicited = true }, Now);
         return Take<CheckProof>();
     }
 

@@ -1,6 +1,6 @@
 using System.Text;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
@@ -53,7 +53,7 @@ sealed class AppNetwork : IDisposable
         => Assert.IsType<AppCallResult>(Await(() => SimApps.InvokeAsync(Os(node), app, payload)));
 
     /// <summary>Up to 100 messages of a queue.</summary>
-    public JsonArray Peek(string queue, int node = 0) => Call(Protocols.Os.Services.Call.Of("sqs", "PeekMessages",
+    public JsonArray Peek(string queue, int node = 0) => Call(Protocols.Services.Call.Of("sqs", "PeekMessages",
         new() { ["QueueUrl"] = queue, ["MaxNumberOfMessages"] = 100 }), node).Open()["Messages"]!.AsArray();
 
     public void Dispose() => World.Dispose();

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;

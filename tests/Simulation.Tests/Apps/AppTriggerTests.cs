@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Apps;

@@ -1,8 +1,9 @@
 using System.Text;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.Scenarios;
 

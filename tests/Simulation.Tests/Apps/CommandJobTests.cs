@@ -1,7 +1,6 @@
 using System.Text;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;

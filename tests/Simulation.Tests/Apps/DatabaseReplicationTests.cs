@@ -1,6 +1,6 @@
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;

@@ -1,6 +1,6 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;

@@ -2,7 +2,6 @@ using QuilActors.Actors;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;

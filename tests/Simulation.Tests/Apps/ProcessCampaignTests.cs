@@ -1,5 +1,6 @@
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.Scenarios;
 

@@ -1,6 +1,6 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Simulation.Tests.Apps;

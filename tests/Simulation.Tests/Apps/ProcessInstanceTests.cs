@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Simulation.Tests.Apps;

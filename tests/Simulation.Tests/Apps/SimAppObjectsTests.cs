@@ -1,5 +1,5 @@
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Apps;
 

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;

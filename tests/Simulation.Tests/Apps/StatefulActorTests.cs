@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Inspection;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
@@ -108,7 +108,7 @@ public sealed class StatefulActorTests : IDisposable
     [Fact]
     public void A_send_that_the_queue_refuses_fails_the_call_without_effects()
     {
-        _network.Call(Protocols.Os.Services.Call.Of("sqs", "DeleteQueue", new() { ["QueueUrl"] = CounterApp.Queue }));
+        _network.Call(Protocols.Services.Call.Of("sqs", "DeleteQueue", new() { ["QueueUrl"] = CounterApp.Queue }));
 
         Assert.StartsWith("QueueDoesNotExist", Call("add"));
         Assert.Equal("0", Call("total"));

@@ -1,5 +1,5 @@
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;

@@ -1,7 +1,7 @@
 using QuilActors.Actors;
 using QuilActors.Actors.Hosts;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;

@@ -1,4 +1,5 @@
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.Scenarios;
 using QuilActors.Tests.Shared;

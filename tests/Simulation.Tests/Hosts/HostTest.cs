@@ -1,9 +1,10 @@
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;

@@ -3,7 +3,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Hosts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.TestKit.Sim;

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Simulation.Tests.Joining;

@@ -1,6 +1,6 @@
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 
 namespace QuilActors.Simulation.Tests.Joining;

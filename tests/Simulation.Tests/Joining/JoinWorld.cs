@@ -1,13 +1,12 @@
 using System.Text;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
@@ -58,7 +57,7 @@ sealed class JoinWorld : IDisposable
     /// <summary>The oldest server that runs, on which the operator works.</summary>
     public SimServer Oldest => Running.First();
 
-    public MemberStanding Standing => StandingAt(Oldest);
+    public MembershipStatus Standing => StandingAt(Oldest);
 
     IEnumerable<SimServer> Running => _servers.Where(static server => server.Node.View is HouseView);
 
@@ -70,8 +69,8 @@ sealed class JoinWorld : IDisposable
 
     public T Ask<T>(IActorRef actor, object request) => Await(() => Asking.Ask<T>(actor, request, Patience));
 
-    public MemberStanding StandingAt(SimServer server)
-        => Ask<MemberStanding>(server.View.Actors.Consensus, GetMembers.Instance);
+    public MembershipStatus StandingAt(SimServer server)
+        => Ask<MembershipStatus>(server.View.Actors.Consensus, GetMembers.Instance);
 
     public void Rotate(params SimServer[] members) => ChangeKeys(
         new RotateKey(_owner.Rotate(Oldest.View.Keys!.Current.Epoch + 1, members.Select(static one => one.Key))));
@@ -98,7 +97,8 @@ sealed class JoinWorld : IDisposable
     {
         var server = NewMachine();
         server.Install(Claim(server, Invite()), _network);
-        Until(() => Ask<MemberStanding>(server.View.Actors.Consensus, new SetAim(MemberAim.Member)).Head > 0);
+        Until(() => Ask<MembershipStatus>(
+            server.View.Actors.Consensus, new SetDesiredMembership(DesiredMembership.Member)).Head > 0);
         return server;
     }
 

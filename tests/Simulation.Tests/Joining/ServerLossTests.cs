@@ -3,8 +3,8 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Simulation.Tests.Mishaps;
 using QuilActors.Tests.Shared;
 
@@ -62,7 +62,7 @@ public sealed class ServerLossTests
         var second = sim.BeginJoin();
         var isConfirmed = false;
         sim.World.BeforeMessage = (node, _, message) => isConfirmed |= node == sim.First.Node
-            && message is MemberRequestsKnown known && known.Wishes.Any(op => op.Wish == MemberWish.ConfirmJoin);
+            && message is MemberRequestsKnown known && known.Wishes.Any(op => op.Wish == MemberRequestKind.ConfirmJoin);
         sim.Until(() => isConfirmed, sim.Write);
 
         second.Kill();

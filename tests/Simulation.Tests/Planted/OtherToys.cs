@@ -176,7 +176,7 @@ sealed class AskingToy(bool isBroken)
     {
         public Moody() => Receive<string>(_ =>
         {
-            if (NodeChance.Of(Context.System).Random.Next() % 50 != 0)
+            if (NodeRandomness.Of(Context.System).Random.Next() % 50 != 0)
                 Sender.Tell("!");
         });
     }
@@ -195,7 +195,7 @@ sealed class UnsortedToy(World world, bool isBroken)
             foreach (var other in isBroken
                 ? others.OrderBy(RuntimeHelpers.GetHashCode)
                 : others.OrderBy(node => node.Index))
-                context.Send(other, (byte[])[(byte)NodeChance.Of(context.System).Random.Next()]);
+                context.Send(other, (byte[])[(byte)NodeRandomness.Of(context.System).Random.Next()]);
         });
     }
 }

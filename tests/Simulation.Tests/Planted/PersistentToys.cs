@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Simulation.Tests.Planted;
@@ -93,10 +93,10 @@ sealed class VotingToy(World world, bool isBroken)
             Recover<int>(vote => _votes[vote >> 16] = vote & 0xffff);
             Command<string>(_ =>
             {
-                var round = toy.Round(NodeChance.Of(Context.System).Random.Next());
+                var round = toy.Round(NodeRandomness.Of(Context.System).Random.Next());
                 if (_votes.ContainsKey(round))
                     return;
-                var value = (int)(NodeChance.Of(Context.System).Random.Next() & 0xffff);
+                var value = (int)(NodeRandomness.Of(Context.System).Random.Next() & 0xffff);
                 if (toy.IsBroken)
                     toy.Heard(node, round, value);
                 Persist(round << 16 | value, _ =>
@@ -132,7 +132,7 @@ sealed class SummingToy(bool isBroken)
             Recover<int>(Add);
             Command<string>(_ =>
             {
-                var number = (int)(NodeChance.Of(Context.System).Random.Next() % 100) + 1;
+                var number = (int)(NodeRandomness.Of(Context.System).Random.Next() % 100) + 1;
                 if (isBroken && number == 1)
                     Add(number);
                 else

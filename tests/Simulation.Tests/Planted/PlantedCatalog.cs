@@ -1,4 +1,5 @@
 using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests.Planted;

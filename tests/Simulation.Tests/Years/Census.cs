@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Simulation.Tests.Mishaps;
 using QuilActors.TestKit.Sim;
 

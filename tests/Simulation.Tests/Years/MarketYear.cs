@@ -1,6 +1,6 @@
 using QuilActors.Simulation.Tests.Mishaps;
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Simulation.Tests.Years;
 

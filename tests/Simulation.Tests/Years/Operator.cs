@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Simulation.Tests.Mishaps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Simulation.Tests.Years;
 
@@ -61,7 +62,8 @@ sealed partial class Operator(Role role)
             && status?.Redundancy?.Text.Contains("add a third", StringComparison.Ordinal) == true)
             await role.Servers.JoinAsync(node);
         else if (advice.Contains("`quil shard join`", StringComparison.Ordinal))
-            await role.Cluster.AskAsync(node, static actors => actors.Consensus, new SetAim(MemberAim.Member));
+            await role.Cluster.AskAsync(
+                node, static actors => actors.Consensus, new SetDesiredMembership(DesiredMembership.Member));
         else if (advice.Contains("`quil backup now`", StringComparison.Ordinal))
             await role.Cluster.AskAsync(node, static actors => actors.Storage, new MakeBackup());
         else if (advice.Contains("`quil storage prune`", StringComparison.Ordinal))

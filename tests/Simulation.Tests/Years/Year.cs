@@ -5,6 +5,7 @@ using QuilActors.Simulation.Tests.Mishaps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Simulation.Tests.Years;
 

@@ -1,5 +1,5 @@
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Simulation.Tests.Years;
 

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using QuilActors.Actors.Systems;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Storage.Tests.Journal;

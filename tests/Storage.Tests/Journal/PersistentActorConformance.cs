@@ -3,6 +3,7 @@ using Akka.Persistence;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Storage.Tests.Journal;
 

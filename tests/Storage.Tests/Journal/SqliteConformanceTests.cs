@@ -1,8 +1,8 @@
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;
 using QuilActors.Storage.Ports;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Storage.Tests.Journal;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Persistence;
 using QuilActors.Actors.Systems;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 using QuilActors.Storage.Tests.Journal;

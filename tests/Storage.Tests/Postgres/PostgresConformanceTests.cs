@@ -1,9 +1,9 @@
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 using QuilActors.Storage.Tests.Journal;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Storage.Tests.Postgres;
 

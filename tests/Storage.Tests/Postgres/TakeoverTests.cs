@@ -1,8 +1,8 @@
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 using QuilActors.Storage.Tests.Journal;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Storage.Tests.Postgres;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
@@ -25,7 +26,7 @@ static class Asked
 
     /// <summary>Rows with a bar between them, and a dash for what is unbound.</summary>
     public static string Rows(this IQuadSource source, string query, SparqlRequest? request = null)
-        => string.Join('|', new Query(Prefix + query, request ?? Request()).Select(source)
+        => string.Join('|', new ParsedQuery(Prefix + query, request ?? Request()).Select(source)
             .Select(row => string.Join(' ', row.Select(term => term is null ? "-" : TermText.Prefixed(term)))));
 
     public static string[] Lines(this IEnumerable<Quad> quads)

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
+using QuilActors.Query.Rdf;
 
 namespace QuilActors.Storage.Tests.Sparql;
 

@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
@@ -68,5 +68,5 @@ public sealed class GrammarTests
             => Assert.Equal(GraphFault.Syntax, Assert.Throws<GraphException>(() => Parse(Text[..length])).Fault));
     }
 
-    static Query Parse(string text) => new(Asked.Prefix + text, Asked.Request());
+    static ParsedQuery Parse(string text) => new(Asked.Prefix + text, Asked.Request());
 }

@@ -1,9 +1,11 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Sparql;

@@ -1,6 +1,7 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Tests.Sparql;

@@ -1,4 +1,4 @@
-using QuilActors.Storage.Graphs;
+using QuilActors.Query;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Storage.Tests.Sparql;

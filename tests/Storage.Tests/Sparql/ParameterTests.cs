@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
@@ -38,7 +39,8 @@ public sealed class ParameterTests
     [InlineData("SELECT * { VALUES ?one { 2 } }", "cannot assign")]
     [InlineData("SELECT * {} LIMIT ?who", "whole number")]
     public void A_misplaced_parameter_is_a_syntax_error(string query, string message) => Assert.Contains(message,
-        Assert.Throws<GraphException>(() => new Query(query, Request(Term.Of(1)))).Message, StringComparison.Ordinal);
+        Assert.Throws<GraphException>(() => new ParsedQuery(query, Request(Term.Of(1)))).Message,
+        StringComparison.Ordinal);
 
     static SparqlRequest Request(Term one)
     {

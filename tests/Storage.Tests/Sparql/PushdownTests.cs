@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Sparql;
@@ -117,7 +117,7 @@ public sealed class PushdownTests : IDisposable
     {
         using var snapshot = Store(Repeated(static i => $":a :p :x{i} . :g{i} {{ :hub :q :y . :y :r :x{i} }} "));
         using var plan = new StringWriter();
-        new Query($"{Asked.Prefix}SELECT * {{ :a :p ?x FILTER EXISTS {{ GRAPH ?g {{ {pattern} }} }} }}",
+        new ParsedQuery($"{Asked.Prefix}SELECT * {{ :a :p ?x FILTER EXISTS {{ GRAPH ?g {{ {pattern} }} }} }}",
             Asked.Request()).Explain(snapshot, analyze: true, plan);
         Assert.Contains("solutions: 300\n", plan.ToString(), StringComparison.Ordinal);
         Assert.DoesNotMatch(@"runs \d{4}", plan.ToString());

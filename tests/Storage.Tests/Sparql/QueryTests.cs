@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using VDS.RDF.Parsing;
 using VDS.RDF.Query;
 
@@ -115,7 +116,8 @@ public sealed class QueryTests
     public void A_query_ends_at_its_next_row_when_its_time_is_over()
     {
         using var end = new CancellationTokenSource();
-        using var rows = new Query("SELECT * { ?s ?p ?o }", Asked.Request(end: end.Token)).Select(Ring).GetEnumerator();
+        using var rows = new ParsedQuery("SELECT * { ?s ?p ?o }", Asked.Request(end: end.Token)).Select(Ring)
+            .GetEnumerator();
         Assert.True(rows.MoveNext());
         end.Cancel();
         Assert.Equal("time", Assert.Throws<GraphException>(() => rows.MoveNext()).Budget);

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
@@ -56,18 +56,18 @@ public sealed class ServiceSourceTests
     }, request.Budget).Rows(query, request);
 
     /// <summary>Of a network with one member.</summary>
-    sealed class Table : IDeskOutput
+    sealed class Table : IRequestRouterOutput
     {
         readonly Account _account = new(Bytes32.Zero, new byte[32]);
         readonly TableLog _log = new(new byte[32], static count => new byte[count]);
-        readonly Desk _desk;
+        readonly RequestRouter _desk;
         Answer? _answer;
         long _ticks;
 
         public Table()
         {
             var self = new Bytes32([.. Enumerable.Repeat((byte)1, 32)]);
-            _desk = new Desk(self, _log, _account, static count => new byte[count], new Random(1), this)
+            _desk = new RequestRouter(self, _log, _account, static count => new byte[count], new Random(1), this)
             { Members = new([self], [], true) };
         }
 

@@ -1,8 +1,8 @@
 using QuilActors.Cli.Tests.Private;
 using QuilActors.Client.Private;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Sparql;
@@ -48,7 +48,7 @@ sealed class IndexedStore : ISuiteStore
     }
 
     public IEnumerable<Term?[]> Select(string text, string baseIri, IQuadSource source)
-        => new Query(text, Asked.Request(baseIri: baseIri)).Select(source);
+        => new ParsedQuery(text, Asked.Request(baseIri: baseIri)).Select(source);
 
     public void Dispose()
     {

@@ -1,7 +1,7 @@
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Requests;
 
 namespace QuilActors.Storage.Tests.Sparql;
 

@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Sparql;
@@ -156,7 +157,8 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
     static GraphRights Rights(params (string Effect, string Action, string Graph)[] rules)
         => new(User([.. rules.Select(rule => rule with { Graph = GraphRights.ArnFront + rule.Graph })]));
 
-    static Signer User(params (string Effect, string Action, string Resource)[] rules) => Signer.Of(Answer.Of(new()
+    static AccessKeyOwner User(params (string Effect, string Action, string Resource)[] rules)
+        => AccessKeyOwner.Of(Answer.Of(new()
     {
         ["User"] = "ann",
         ["UserId"] = "id of ann",
@@ -166,7 +168,7 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
             + $$$""" "Resource":"{{{rule.Resource}}}"}}"""))]),
     }))!;
 
-    Task<GraphTurn> EnterAsync(GraphRights? rights)
+    Task<QueryContext> EnterAsync(GraphRights? rights)
         => _graphs.EnterAsync(rights is null ? null : _ => Task.FromResult(rights), default);
 
     async Task<string> AskAsync(GraphRights? rights, string query = All, bool explains = false)
@@ -176,7 +178,7 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
         {
             using var plan = new StringWriter();
             if (explains)
-                new Query(Asked.Prefix + query, Asked.Request()).Explain(source, analyze: true, plan);
+                new ParsedQuery(Asked.Prefix + query, Asked.Request()).Explain(source, analyze: true, plan);
             return source.Rows(query) + plan;
         });
     }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Values;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
@@ -123,5 +123,6 @@ public sealed class ValueTests
     }
 
     static string Texts(string query) => string.Join(' ',
-        new Query(Asked.Prefix + query, Asked.Request()).Select(new QuadSet()).Select(row => row[0]?.Text ?? "error"));
+        new ParsedQuery(Asked.Prefix + query, Asked.Request()).Select(new QuadSet())
+            .Select(row => row[0]?.Text ?? "error"));
 }

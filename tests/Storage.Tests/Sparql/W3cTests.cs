@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Values;
 using QuilActors.Tests.Shared;
 using VDS.RDF.Parsing;
 using VDS.RDF.Query;
@@ -115,7 +115,7 @@ public sealed class W3cTests(ITestOutputHelper output)
         var file = (action["query"] ?? action["request"] ?? action).Text;
         var (text, request) = (File.ReadAllText(PathOf(file)), Asked.Request(baseIri: file));
         object parsed = file.EndsWith(".ru", StringComparison.Ordinal)
-            ? new Update(text, request) : new Query(text, request);
+            ? new Update(text, request) : new ParsedQuery(text, request);
         if (result is null)
             return;
         // A node fetches nothing, so what FROM names is stored beforehand.
@@ -126,7 +126,7 @@ public sealed class W3cTests(ITestOutputHelper output)
             store.Update(text, file);
         store.Read(source =>
         {
-            if (parsed is not Query query)
+            if (parsed is not ParsedQuery query)
                 Same(Table(Dataset(result)), Table(source.All()));
             else if (query.Form >= QueryForm.Construct)
                 Same(Table(Read(result.Text).Quads), Table(query.Triples(source)));
@@ -137,13 +137,13 @@ public sealed class W3cTests(ITestOutputHelper output)
         });
     }
 
-    void CompareRows(Query query, IEnumerable<Term?[]> found, string file, string text)
+    void CompareRows(ParsedQuery query, IEnumerable<Term?[]> found, string file, string text)
     {
         var rows = Expected(file).Rows;
         Assert.Empty(rows.SelectMany(row => row.Keys).Except(query.Columns));
         var expected = rows.Select(row => query.Columns.Select(row.GetValueOrDefault).ToArray());
         if (text.Contains("REDUCED", StringComparison.Ordinal))
-            expected = expected.Distinct(Storage.Sparql.Evaluation.Rows.Equality);
+            expected = expected.Distinct(Query.Sparql.Evaluation.Rows.Equality);
         Same(expected.Select(ByValue), found.Select(ByValue), Regex.IsMatch(text, "(?i)ORDER BY[^}]*$"));
     }
 

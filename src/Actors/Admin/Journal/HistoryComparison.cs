@@ -43,7 +43,7 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
     {
         if (snapshots is null)
             throw new ImportRefusedException("this journal keeps no snapshots", "");
-        if (await snapshots.Load(id, SnapshotShelf.Only(record.Number)) is not { } stored)
+        if (await snapshots.Load(id, SnapshotAdmin.Only(record.Number)) is not { } stored)
             _hasNew = true;
         else if (stored.Identifier == record.Identifier && stored.Manifest == record.Manifest
             && stored.Snapshot.AsSpan().SequenceEqual(record.Payload))

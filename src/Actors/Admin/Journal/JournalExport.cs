@@ -1,11 +1,12 @@
 using Akka.Actor;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>Copies events and snapshots out of a journal, for an import.</summary>
-sealed class JournalExport(ActorSystem system, JournalDesk desk)
+sealed class JournalExport(ActorSystem system, JournalAdmin desk)
 {
     readonly EventStores _store = system.Events();
 
@@ -40,7 +41,7 @@ sealed class JournalExport(ActorSystem system, JournalDesk desk)
         }
         if (isEmpty && highest > 0)
             yield return new JournalRecord { Id = id, Number = highest, IsDeleted = true, Payload = [] };
-        await foreach (var row in SnapshotShelf.AllAsync(_store, id))
+        await foreach (var row in SnapshotAdmin.AllAsync(_store, id))
             yield return RecordOf(row);
     }
 

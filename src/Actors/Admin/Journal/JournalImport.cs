@@ -1,7 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Admin.Journal;
 
@@ -25,7 +25,7 @@ sealed class JournalImport(ActorSystem system)
 
     IJournal Journal => _store.Journal!;
 
-    /// <inheritdoc cref="JournalDesk.ImportAsync" />
+    /// <inheritdoc cref="JournalAdmin.ImportAsync" />
     public async Task<ImportedView> RunAsync(IAsyncEnumerable<JournalRecord> records)
     {
         await CompareAsync(records);
@@ -138,7 +138,7 @@ sealed class JournalImport(ActorSystem system)
     async Task<bool> SaveAsync(JournalRecord record)
     {
         var snapshots = _store.Snapshots!;
-        if (await snapshots.Load(record.Id, SnapshotShelf.Only(record.Number)) is not null)
+        if (await snapshots.Load(record.Id, SnapshotAdmin.Only(record.Number)) is not null)
             return false;
         await snapshots.Save(new SnapshotRow(
             record.Id, record.Number, record.Created, record.Payload, record.Identifier, record.Manifest));

@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
-namespace QuilActors.Actors.Inspection;
+namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>The running persistent actors of a system, by the names of their event streams.</summary>
 sealed class PersistentActors

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Admin.Journal;
@@ -32,7 +33,7 @@ static class StreamCheck
             if (Unreadable(store, row.Identifier, row.Manifest, row.Message) is { } why)
                 Fault($"event {last} cannot be read: {why}");
         }
-        await foreach (var row in SnapshotShelf.AllAsync(store, stream.Id))
+        await foreach (var row in SnapshotAdmin.AllAsync(store, stream.Id))
         {
             if (await UnreadableAsync(store, journal, row) is { } why)
                 Fault($"snapshot {row.SequenceNumber} cannot be read: {why}");

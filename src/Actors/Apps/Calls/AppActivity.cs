@@ -24,7 +24,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         [.. Enum.GetValues<SlotPool>().Select(pool => new SlotGate(system, LimitsOf(pool, ports)))];
 
     /// <summary>Its numbers are below those of stored logs, so its cursors skip none of their lines.</summary>
-    public AppLogs Logs { get; } = new((long)(NodeChance.Of(system).Random.Next() >> 8));
+    public AppLogs Logs { get; } = new((long)(NodeRandomness.Of(system).Random.Next() >> 8));
 
     /// <inheritdoc cref="RunnerHealth.Problem"/>
     public string? RunnerProblem

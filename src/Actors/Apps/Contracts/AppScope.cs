@@ -1,7 +1,7 @@
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;

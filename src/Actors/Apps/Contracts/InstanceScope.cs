@@ -2,10 +2,10 @@ using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 

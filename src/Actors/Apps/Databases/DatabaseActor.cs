@@ -4,7 +4,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;
 using static QuilActors.Actors.Apps.DatabaseSession;

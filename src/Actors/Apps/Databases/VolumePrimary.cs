@@ -2,7 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;

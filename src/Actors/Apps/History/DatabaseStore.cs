@@ -1,10 +1,9 @@
 using Akka.Actor;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 

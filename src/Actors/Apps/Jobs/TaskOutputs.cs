@@ -1,6 +1,6 @@
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -22,7 +22,7 @@ sealed class AppMembers(ServicesSettings node) : IMachines
 {
     static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    volatile MemberStanding? _standing;
+    volatile MembershipStatus? _standing;
     volatile IReadOnlyList<PeerInfo> _peers = [];
     volatile AppMember[]? _all;
 
@@ -48,7 +48,7 @@ sealed class AppMembers(ServicesSettings node) : IMachines
         : node.Ports.Admin.Names.GetValueOrDefault(NodeIdentity.AddressOf(key))
             ?? Hosts?.NameOf(key) ?? NodeIdentity.AddressOf(key).ToShortString();
 
-    public void Set(MemberStanding standing)
+    public void Set(MembershipStatus standing)
     {
         if (standing.Members.Count > 0)
             _standing = standing;
@@ -67,7 +67,7 @@ sealed class AppMembers(ServicesSettings node) : IMachines
         try
         {
             Set(await node.Net.Ask<PeerList>(new GetPeers(), Timeout));
-            if (await node.Consensus.Ask<object>(GetMembers.Instance, Timeout) is MemberStanding standing)
+            if (await node.Consensus.Ask<object>(GetMembers.Instance, Timeout) is MembershipStatus standing)
                 Set(standing);
         }
         catch (AskTimeoutException)

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
 
 namespace QuilActors.Actors.Apps;
@@ -27,7 +27,7 @@ sealed class AppPeersActor : ReceiveActor, IWithTimers
             Background.Pipe(() => channel.ServeAsync(request), sender,
                 failure: fault => new RefuseRequest(fault.Message));
         });
-        Receive<MemberStanding>(standing => members.Set(standing));
+        Receive<MembershipStatus>(standing => members.Set(standing));
         Receive<PeerList>(peers => members.Set(peers));
         Receive<Poll>(_ =>
         {

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
@@ -9,7 +8,7 @@ namespace QuilActors.Actors.Apps;
 
 /// <summary>/user/os/apps/NAME/app-processes: has a child for each instance that the plan assigns to this member, and
 /// keeps it until its processes have ended.</summary>
-sealed class ProcessSupervisor : Keeper, IInspectable
+sealed class ProcessSupervisor : BackoffSupervisor, IInspectable
 {
     readonly InstanceScope _scope;
     readonly LocalApps _apps;

@@ -1,6 +1,6 @@
 using System.Net;
 using QuilActors.Actors.Inspection;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
@@ -9,7 +8,7 @@ namespace QuilActors.Actors.Apps;
 
 /// <summary>/user/os/apps/NAME/app-processes/services: has a child for each service that runs on this node. It is a
 /// sibling of the instances, because an unchanged service outlives the instance of its version.</summary>
-sealed class StackActor : Keeper, IInspectable
+sealed class StackActor : BackoffSupervisor, IInspectable
 {
     public const string Name = "services";
 

@@ -1,9 +1,9 @@
 using Akka.Event;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

@@ -1,12 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
-using Answer = QuilActors.Protocols.Os.Services.Answer;
+using Answer = QuilActors.Protocols.Services.Answer;
 
 namespace QuilActors.Actors.Apps;
 

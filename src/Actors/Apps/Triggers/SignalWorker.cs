@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
 
@@ -7,7 +6,7 @@ namespace QuilActors.Actors.Apps;
 
 /// <summary>/user/os/apps/NAME/app-triggers: supervises a poller for the app's event queue, and one for each of its
 /// queue triggers.</summary>
-sealed class TriggerSupervisor : Keeper
+sealed class TriggerSupervisor : BackoffSupervisor
 {
     readonly AppScope _scope;
     DeployedApp _app;

@@ -10,18 +10,18 @@ namespace QuilActors.Actors.Comms.Chat;
 sealed class ChatArchiveStore(IJournal journal)
 {
     /// <summary>Does not overwrite an existing page.</summary>
-    public async Task<bool> TryPutAsync(Shelf shelf, long page, SealedEvent box, Instant now)
+    public async Task<bool> TryPutAsync(ChatArchive shelf, long page, EncryptedEvent box, Instant now)
     {
         if (await journal.Highest(IdOf(shelf)) >= page)
             return true;
-        var row = new JournalRow(page, now.Ticks, box.Box.ToArray(), CanonicalCodec<SealedEvent>.CanonicalBinary,
-            SealedEvent.Manifest, shelf.Name);
+        var row = new JournalRow(page, now.Ticks, box.Box.ToArray(), CanonicalCodec<EncryptedEvent>.CanonicalBinary,
+            EncryptedEvent.Manifest, shelf.Name);
         return await journal.Write([new StoredWrite(IdOf(shelf), [row], null, 0)])
             is [{ Outcome: WriteOutcome.Stored }];
     }
 
     /// <summary>Null when a page is missing or damaged.</summary>
-    public async Task<List<ChatLine>?> ReadAsync(Shelf shelf, long first, long last)
+    public async Task<List<ChatLine>?> ReadAsync(ChatArchive shelf, long first, long last)
     {
         var lines = new List<ChatLine>();
         if (first > last)
@@ -32,8 +32,8 @@ sealed class ChatArchiveStore(IJournal journal)
         return lines.Count == last - first + 1 ? lines : null;
     }
 
-    public async Task DeleteAsync(Shelf shelf)
+    public async Task DeleteAsync(ChatArchive shelf)
         => await journal.DeleteTo(IdOf(shelf), await journal.Highest(IdOf(shelf)));
 
-    static string IdOf(Shelf shelf) => $"comms/shelf/{shelf.Name}";
+    static string IdOf(ChatArchive shelf) => $"comms/shelf/{shelf.Name}";
 }

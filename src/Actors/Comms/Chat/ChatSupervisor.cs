@@ -4,6 +4,7 @@ using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
@@ -14,7 +15,7 @@ namespace QuilActors.Actors.Comms.Chat;
 
 /// <summary>/user/comms/chat: a child for each conversation. It turns the names that people use into identities and
 /// groups.</summary>
-sealed class ChatSupervisor : Keeper
+sealed class ChatSupervisor : BackoffSupervisor
 {
     /// <summary>Messages buffered until the contacts are known and the conversations have recovered.</summary>
     const int EarlyMax = 256;

@@ -2,13 +2,14 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Chat;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Comms.Chat;
 
@@ -18,7 +19,7 @@ sealed record ChatParticipants(IReadOnlyList<Person> People, GroupInfo? Group, I
     : IDeadLetterSuppression;
 
 /// <summary>The actor that runs and persists one <see cref="Conversation"/>.</summary>
-sealed class ConversationActor : SealedActor
+sealed class ConversationActor : EncryptedActor
 {
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
     static readonly ExponentialBackoff Reminders = new(TimeSpan.FromMinutes(10), TimeSpan.FromMinutes(10_240));
@@ -109,7 +110,7 @@ sealed class ConversationActor : SealedActor
                 HandOver(next);
         }
         if (!_isArchiving && History.FullPage is { } page)
-            ArchivePage(History.Shelf, page);
+            ArchivePage(History.Archive, page);
         TimeReminder();
     }
 
@@ -205,7 +206,7 @@ sealed class ConversationActor : SealedActor
         Answer(new GroupTaken(came.Number));
     }
 
-    void ArchivePage(Shelf shelf, IReadOnlyList<ChatLine> page)
+    void ArchivePage(ChatArchive shelf, IReadOnlyList<ChatLine> page)
     {
         _isArchiving = true;
         WhenStored(() => Background.Pipe(
@@ -215,7 +216,7 @@ sealed class ConversationActor : SealedActor
 
     void Clear()
     {
-        var (shelf, asker, done) = (History.Shelf, Sender, Done);
+        var (shelf, asker, done) = (History.Archive, Sender, Done);
         _conversation.Clear();
         TellSummary();
         WhenForgotten(() => Background.Pipe(() => _archive.DeleteAsync(shelf), asker, success: () => done));
@@ -223,10 +224,11 @@ sealed class ConversationActor : SealedActor
 
     void Read(ReadLines read)
     {
-        var first = Math.Max(Math.Min(read.After ?? History.Last - read.Limit, History.Last) + 1, History.Shelf.First);
+        var first = Math.Max(
+            Math.Min(read.After ?? History.Last - read.Limit, History.Last) + 1, History.Archive.First);
         var last = Math.Min(first + read.Limit - 1, History.Last);
         var recent = History.Recent.Where(line => line.Number >= first && line.Number <= last).ToList();
-        var (asker, shelf, waiting) = (Sender, History.Shelf, _conversation.UnconfirmedLines.ToHashSet());
+        var (asker, shelf, waiting) = (Sender, History.Archive, _conversation.UnconfirmedLines.ToHashSet());
         WhenStored(() => Background.Pipe(() => _archive.ReadAsync(shelf, first, last - recent.Count), asker,
             success: older => older is null
                 ? new CommsRefused(CommsError.StateCorrupt, $"some of the lines {first} to {last} cannot be read",

@@ -1,16 +1,16 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -45,7 +45,7 @@ sealed record CardRenewed(IdentityAddress Peer);
 /// <summary>/user/comms/contacts: tracks the nodes that this one can message. Only members qualify, which bounds their
 /// number. Idle until the node first chats. Any member can overwrite a card with an older one, so the newest card seen
 /// is stored, and each node is asked for its own when it connects.</summary>
-sealed class ContactsActor : SealedActor
+sealed class ContactsActor : EncryptedActor
 {
     const string FormerPart = "former";
     const int FormerPerNodeMax = 8;
@@ -82,7 +82,7 @@ sealed class ContactsActor : SealedActor
             _here = [.. peers.Items.Where(static peer => peer.Silence is null).Select(static peer => peer.Id)];
             _node.Consensus.Tell(GetMembers.Instance);
         });
-        Command<MemberStanding>(OnMembers);
+        Command<MembershipStatus>(OnMembers);
         Command<AtomsChanged>(changed =>
         {
             var wereHeard = _atoms.Now.AreHeard;
@@ -135,7 +135,7 @@ sealed class ContactsActor : SealedActor
 
     void Look() => _node.Net.Tell(new GetPeers());
 
-    void OnMembers(MemberStanding standing)
+    void OnMembers(MembershipStatus standing)
     {
         if (standing.Members.Count == 0 || !_atoms.Now.AreHeard)
             return;

@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Actors.Comms;

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;
 using QuilActors.Protocols.Comms.Identities;
@@ -12,7 +13,7 @@ namespace QuilActors.Actors.Comms.Groups;
 
 /// <summary>Runs one <see cref="Group"/> and its <see cref="GroupSync"/>. Output is sent only after the state that
 /// produced it is stored.</summary>
-sealed class GroupActor : SealedActor, IParts
+sealed class GroupActor : EncryptedActor, IParts
 {
     static readonly ExponentialBackoff Repeats = new(TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(1));
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
-using QuilActors.Protocols.Comms;
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Groups;
 
 /// <summary>The persistent list of an identity's groups, each with its inviter.</summary>
-sealed class GroupIndex : SealedActor
+sealed class GroupIndex : EncryptedActor
 {
     const byte Version = 1;
 

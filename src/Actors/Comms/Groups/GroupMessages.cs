@@ -10,7 +10,7 @@ namespace QuilActors.Actors.Comms.Groups;
 interface IGroupsMessage;
 
 /// <summary>A request that concerns one group.</summary>
-interface IGroupWish : IGroupsMessage
+interface IGroupRequest : IGroupsMessage
 {
     Bytes32 Group { get; }
 }
@@ -24,17 +24,17 @@ sealed record CreateGroup(string Name, IReadOnlyList<IdentityRecord> Others, Rou
 }
 
 /// <summary>Answered by <see cref="GroupInfo"/> once the request is stored, as are the next three.</summary>
-sealed record AddToGroup(Bytes32 Group, IdentityRecord Member) : IGroupWish;
+sealed record AddToGroup(Bytes32 Group, IdentityRecord Member) : IGroupRequest;
 
 /// <summary>Removes a member. A member leaves by naming itself.</summary>
-sealed record RemoveFromGroup(Bytes32 Group, IdentityAddress Member) : IGroupWish;
+sealed record RemoveFromGroup(Bytes32 Group, IdentityAddress Member) : IGroupRequest;
 
 /// <summary>Starts a new epoch, which cannot be decrypted with previously stolen state.</summary>
-sealed record HealGroup(Bytes32 Group) : IGroupWish;
+sealed record HealGroup(Bytes32 Group) : IGroupRequest;
 
 /// <summary>Sends up to <see cref="Padding.DataBytesMax"/> to all other members; queued until there is a key.</summary>
 [Secret]
-sealed record SendToGroup(Bytes32 Group, ReadOnlyMemory<byte> Data) : IGroupWish;
+sealed record SendToGroup(Bytes32 Group, ReadOnlyMemory<byte> Data) : IGroupRequest;
 
 /// <summary>The Sender gets a <see cref="GroupInfo"/> of each group.</summary>
 sealed record ListGroups : IGroupsMessage;

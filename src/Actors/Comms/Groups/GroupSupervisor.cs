@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;
@@ -12,7 +13,7 @@ namespace QuilActors.Actors.Comms.Groups;
 
 /// <summary>/user/comms/groups: one child for each group of an identity, and their index.</summary>
 [Experimental(Experiments.Diagnostic)]
-sealed class GroupSupervisor : Keeper
+sealed class GroupSupervisor : BackoffSupervisor
 {
     const string IndexName = "index";
     const int EarlyMax = 1_000;
@@ -106,7 +107,7 @@ sealed class GroupSupervisor : Keeper
                 foreach (var group in _listed)
                     Find(group.ToString())?.Tell(message, sender);
                 break;
-            case IGroupWish wish:
+            case IGroupRequest wish:
                 Hand(wish.Group, wish, sender);
                 break;
         }

@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
@@ -17,7 +18,7 @@ namespace QuilActors.Actors.Comms.Identities;
 /// <summary>/user/comms/identity: stores the node's <see cref="Keyring"/>, creates the first identity, and submits the
 /// keyring's requests to the chain. It reads the chain for each query, every slot while a request is pending, and
 /// otherwise just often enough to warn of a recovery.</summary>
-sealed class IdentityActor : SealedActor, IInspectable
+sealed class IdentityActor : EncryptedActor, IInspectable
 {
     internal const string LostNotice
         = "this node lost its chat identity and its groups, and has a new identity; "

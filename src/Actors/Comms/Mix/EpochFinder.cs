@@ -1,4 +1,4 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Mix;
 
@@ -17,7 +17,7 @@ static class EpochFinder
 
     public static async Task<EpochFound> FindAsync(MixRules rules, MixPorts ports)
     {
-        var ring = await ports.Chain.Ask<MemberStanding>(GetMembers.Instance, AnswerWithin);
+        var ring = await ports.Chain.Ask<MembershipStatus>(GetMembers.Instance, AnswerWithin);
         if (ring.Members.Count == 0)
             return NotReady;
         var members = MixEpoch.MembersOf(rules, [.. ring.Members.Select(static one => one.Member)]);

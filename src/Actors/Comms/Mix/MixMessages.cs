@@ -1,3 +1,4 @@
+using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Mix;
 

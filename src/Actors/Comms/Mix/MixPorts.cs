@@ -1,6 +1,6 @@
 using Akka.Actor;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Mix;
 

@@ -1,12 +1,14 @@
 using Akka.Actor;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Comms.Sessions;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Sessions;
 

@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
@@ -10,9 +11,9 @@ using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Comms.Sessions;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
@@ -32,7 +33,7 @@ sealed record GiveOneTimeKey(Bytes32 Node) : IPreKeysMessage;
 
 /// <summary>/user/comms/prekeys: persists <see cref="PreKeys"/> and publishes the node's card in the
 /// hypergraph.</summary>
-sealed class PreKeyActor : SealedActor
+sealed class PreKeyActor : EncryptedActor
 {
     const string PublishedPart = "published";
 
@@ -133,7 +134,7 @@ sealed class PreKeyActor : SealedActor
 
     // A write without a majority would stay in the shard's log, once for each try.
     async Task<bool> TryPublishAsync(Card card)
-        => await _node.Consensus.Ask<MemberStanding>(GetMembers.Instance, Deadlines.Replica)
+        => await _node.Consensus.Ask<MembershipStatus>(GetMembers.Instance, Deadlines.Replica)
                 is { State: MemberState.Active or MemberState.Paused }
             && await _shards.AskAsync(new SyncShards()) is { IsOk: true }
             && await _shards.WriteAsync(CardAtoms.Publishing(card)) is null;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
@@ -20,7 +21,7 @@ sealed record SessionLost(IdentityAddress Peer);
 
 /// <summary>Runs and persists one <see cref="Session"/>. A message is sent only after its ratchet step is durable, and
 /// a receipt only after the message that it confirms is.</summary>
-sealed class SessionActor : SealedActor, IInspectable
+sealed class SessionActor : EncryptedActor, IInspectable
 {
     const string PeerPart = "peer";
 

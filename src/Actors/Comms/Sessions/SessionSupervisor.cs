@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Comms.Contacts;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
@@ -8,7 +9,7 @@ namespace QuilActors.Actors.Comms.Sessions;
 
 /// <summary>/user/comms/sessions: one child per active peer and route. The two routes share nothing, so no receipt or
 /// handshake on the mesh reveals a message sent through the mix.</summary>
-sealed class SessionSupervisor : Keeper
+sealed class SessionSupervisor : BackoffSupervisor
 {
     const string MixEnding = "-mix";
 

@@ -3,7 +3,7 @@ using Akka.Event;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 

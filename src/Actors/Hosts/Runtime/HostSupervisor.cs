@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 
@@ -13,7 +12,7 @@ namespace QuilActors.Actors.Hosts;
 /// <summary>/user/host: follows the host's assignment, and has a child for each member and each app in it. It makes one
 /// linearizable read at a time, so it never goes back to an earlier state. While no member answers, it runs what it
 /// knows.</summary>
-sealed class HostSupervisor : Keeper, IInspectable
+sealed class HostSupervisor : BackoffSupervisor, IInspectable
 {
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1), RefreshInterval = TimeSpan.FromMinutes(1);
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Apps;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Wire;
 
@@ -120,7 +120,7 @@ sealed class MemberLinks(ActorSystem system, HostRuntimeSettings settings) : IMa
 
     async ValueTask<MemberSession> AwaitMemberAsync(bool prefersLeader)
     {
-        for (var deadline = _changes.Now + Desk.LeaderWaitMax; _changes.Now < deadline;)
+        for (var deadline = _changes.Now + RequestRouter.LeaderWaitMax; _changes.Now < deadline;)
         {
             if (Choose(prefersLeader) is { } session)
                 return session;

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Hosts;
@@ -10,24 +10,25 @@ sealed class RemoteContent(MemberLinks members) : IAppObjects, IAppArchives
     public bool IsOfHost => true;
 
     public Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
         Func<int, byte[]>? allocate = null)
         => TransferAsync(content => content.GetAsync(key, bytesMax, allocate, cancel));
 
     /// <summary>A host never overwrites. Its keys have a nonce, so one that exists is from an earlier attempt.
     /// </summary>
     public Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel)
         => TransferAsync(async to => await to.PutAsync(key, content, cancel) || !onlyIfAbsent);
 
     public Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
         => TransferAsync(content => content.ListAsync(prefix, after, cancel));
 
     /// <summary>A host may delete nothing. The members collect its failed uploads with that part of the history.
     /// </summary>
-    public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel) => Task.CompletedTask;
+    public Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
+        => Task.CompletedTask;
 
     public Task ReadAsync(AppFile file, Func<Stream, Task> read, CancellationToken cancel)
         => members.TryOneAsync(async session =>

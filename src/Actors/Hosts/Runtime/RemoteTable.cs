@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Actors.Hosts;
 

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Shards;
 

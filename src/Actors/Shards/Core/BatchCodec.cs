@@ -1,6 +1,6 @@
 using System.Buffers;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -37,20 +37,20 @@ sealed class ShardSnapshotCodec : IEventCodec
 
     public string Manifest => "hg.past";
 
-    public bool Handles(object payload) => payload is ShardPast;
+    public bool Handles(object payload) => payload is ShardSnapshot;
 
-    public byte[] Encode(object payload) => Packing.Pack(((ShardPast)payload).ToArray(), BatchDictionary.All);
+    public byte[] Encode(object payload) => Packing.Pack(((ShardSnapshot)payload).ToArray(), BatchDictionary.All);
 
     public object Decode(ReadOnlySpan<byte> bytes)
         => Packing.TryUnpack(bytes, BatchDictionary.All, int.MaxValue, out var data)
-            && ShardPast.TryRead(data, out var past)
+            && ShardSnapshot.TryRead(data, out var past)
             ? past!
             : throw new InvalidDataException($"cannot decode a shard snapshot of {bytes.Length} bytes");
 }
 
 /// <summary>A page of a snapshot that is too large for one event. It takes effect with the following
-/// <see cref="ShardPast"/> of the same cut.</summary>
-sealed record ShardSnapshotPart(ShardPast Page);
+/// <see cref="ShardSnapshot"/> of the same cut.</summary>
+sealed record ShardSnapshotPart(ShardSnapshot Page);
 
 sealed class ShardSnapshotPartCodec : IEventCodec
 {
@@ -64,12 +64,12 @@ sealed class ShardSnapshotPartCodec : IEventCodec
 
     public byte[] Encode(object payload) => _page.Encode(((ShardSnapshotPart)payload).Page);
 
-    public object Decode(ReadOnlySpan<byte> bytes) => new ShardSnapshotPart((ShardPast)_page.Decode(bytes));
+    public object Decode(ReadOnlySpan<byte> bytes) => new ShardSnapshotPart((ShardSnapshot)_page.Decode(bytes));
 }
 
 /// <summary>The last page of a snapshot that repairs a forked log, after any
 /// <see cref="ShardSnapshotPart"/>s.</summary>
-sealed record MergedSnapshot(ShardPast Page);
+sealed record MergedSnapshot(ShardSnapshot Page);
 
 sealed class MergedSnapshotCodec : IEventCodec
 {
@@ -83,7 +83,7 @@ sealed class MergedSnapshotCodec : IEventCodec
 
     public byte[] Encode(object payload) => _page.Encode(((MergedSnapshot)payload).Page);
 
-    public object Decode(ReadOnlySpan<byte> bytes) => new MergedSnapshot((ShardPast)_page.Decode(bytes));
+    public object Decode(ReadOnlySpan<byte> bytes) => new MergedSnapshot((ShardSnapshot)_page.Decode(bytes));
 }
 
 /// <summary>The compression dictionary for batches. Stored journals depend on it, so any change needs a new event

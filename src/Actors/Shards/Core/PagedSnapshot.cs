@@ -2,7 +2,7 @@ using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Shards;
 
@@ -14,13 +14,13 @@ sealed record SnapshotPage(byte[] Packed) : ICanonical<SnapshotPage>
 
     static readonly ShardSnapshotCodec Codec = new();
 
-    public static SnapshotPage Of(ShardPast page) => new(Codec.Encode(page));
+    public static SnapshotPage Of(ShardSnapshot page) => new(Codec.Encode(page));
 
     public static SnapshotPage Read(ref CanonicalReader reader) => new(reader.Bytes(int.MaxValue).ToArray());
 
     public void Write(CanonicalWriter writer) => writer.Bytes(Packed);
 
-    public ShardPast Unpack() => (ShardPast)Codec.Decode(Packed);
+    public ShardSnapshot Unpack() => (ShardSnapshot)Codec.Decode(Packed);
 
     public Bytes32 Hash() => Hashes.Sha256(Packed);
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;

@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
+using QuilActors.Protocols.Hypergraph.Resharding;
 
 namespace QuilActors.Actors.Shards;
 
@@ -55,7 +55,7 @@ sealed record PrepareShards(ShardPlacement Placement);
 sealed record HoldWrites(bool IsHeld);
 
 /// <summary>Sets the stage that is reported to other members.</summary>
-sealed record StageReached(ChangeoverStage Stage);
+sealed record StageReached(ReshardingStage Stage);
 
 /// <summary>Closes the serving shards to writes and reads before the cutover. Forwarded to each shard.</summary>
 sealed record CloseShards;
@@ -73,13 +73,13 @@ sealed record GetShardLogState;
 /// <param name="OpenWrites">This node's writes in flight.</param>
 sealed record ShardLogState(VersionVector Versions, VersionVector Past, int OpenWrites);
 
-/// <summary>A page of a new shard's base; see <see cref="Heritage"/>. Answer: <see cref="MigrationAck"/>, for the last
-/// page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
+/// <summary>A page of a new shard's base; see <see cref="MigrationRules"/>. Answer: <see cref="MigrationAck"/>, for the
+/// last page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
 /// <param name="Number">The page number; 0 restarts the transfer.</param>
-sealed record InstallBasePage(uint Number, ShardPast Page, bool IsLast);
+sealed record InstallBasePage(uint Number, ShardSnapshot Page, bool IsLast);
 
 /// <summary>Ops that an old shard received after its last entry. Answer: <see cref="MigrationAck"/> after the journal
 /// commit.</summary>
-sealed record CarryOps(ShardPast Page);
+sealed record CarryOps(ShardSnapshot Page);
 
 sealed record MigrationAck;

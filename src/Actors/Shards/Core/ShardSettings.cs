@@ -5,7 +5,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -23,11 +23,11 @@ sealed record ShardSettings
     public required IBlobStore Blobs { get; init; }
 
     /// <summary>The LSM store; null to keep all atoms in memory.</summary>
-    public IShelfStore? Shelves { get; init; }
+    public ILsmStore? Shelves { get; init; }
 
     /// <summary>The memtable budget: bytes of ops that all shards together buffer before a flush. As objects they take
     /// about three times as much.</summary>
-    public long LooseBytes { get; init; } = NodePorts.DefaultFlushBytes;
+    public long MemtableBytes { get; init; } = NodePorts.DefaultFlushBytes;
 
     /// <summary>The page size with which a snapshot is journalled.</summary>
     public int PastEventBytes { get; init; } = NodePorts.DefaultSnapshotPageBytes;
@@ -130,7 +130,7 @@ sealed record ShardSettings
     internal SweeperBacklog Unswept { get; } = new();
 
     /// <summary>The flush threshold of one shard.</summary>
-    internal long MemtableBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
+    internal long MemtableBytesMax => MemtableBytes >> Math.Min(ShardBits, 6);
 
     internal ShardPlacement Placement() => new(App, ShardBits, Generation);
 

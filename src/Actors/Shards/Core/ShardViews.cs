@@ -1,7 +1,8 @@
+using QuilActors.Actors.Contracts;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -14,7 +15,8 @@ static class ShardViews
         => new(name.Number, name.Address, 0, 0, 0, 0, default, default, 0, [], [], 0);
 
     public static ShardInfo InfoOf(
-        ShardReplica replica, EntryDesk desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self, long epoch)
+        ShardReplica replica, EntryProposer desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self,
+        long epoch)
     {
         var entry = desk.Committed;
         return new ShardInfo(replica.Shard.Number, replica.Shard.Address, replica.State.AliveCount,
@@ -30,7 +32,7 @@ static class ShardViews
 
     /// <summary>The state shown when the shard actor is inspected.</summary>
     public static IReadOnlyDictionary<string, object?> StateOf(
-        ShardReplica replica, EntryDesk desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self,
+        ShardReplica replica, EntryProposer desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self,
         int writers, int readers, bool awaitsSweeper) => new Dictionary<string, object?>
         {
             ["atoms"] = $"{replica.State.AliveCount}, visible {replica.State.VisibleCount}",

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
 
 namespace QuilActors.Actors.Shards;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
@@ -29,7 +29,8 @@ sealed class EntryCoordinator(
     /// apply the same rules.</summary>
     public bool IsAgreed => _members.All(member => member == settings.Signer.PublicKey || _agreeing.Contains(member));
 
-    public EntryDesk Proposer { get; } = new(replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
+    public EntryProposer Proposer { get; } = new(
+        replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
 
     /// <summary>The trie still needs batches that the chain has committed, so they must not be compacted.</summary>
     public bool IsTrieBehind => IsTrieCommitted && replica.TrieCut?.Covers(Proposer.CommittedCut) != true;
@@ -120,7 +121,7 @@ sealed class EntryCoordinator(
 
     public void Prove(ProveStorage challenge, IActorRef replyTo)
     {
-        var cut = EntryDesk.VersionsOf(challenge.Cut);
+        var cut = EntryProposer.VersionsOf(challenge.Cut);
         if (challenge.Entry.LeafCount == 0 || !replica.Has(cut))
         {
             Missing(challenge.Entry.LeafCount == 0 ? "the shard is empty" : "this node is still catching up");
@@ -147,7 +148,7 @@ sealed class EntryCoordinator(
             return new HgRefused(HgRefusal.Mismatch, "this replica computed a different entry");
         _agreeing.Add(proposer);
         return new EntrySigned(
-            settings.Signer.Sign(EntryDesk.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))));
+            settings.Signer.Sign(EntryProposer.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))));
     }
 
     // One frame late, since the prover may still be answering a challenge of the replaced entry.
@@ -197,7 +198,7 @@ sealed class EntryCoordinator(
         if (!Proposer.TryTakeUpdate(out var update))
             return;
         var request = new Request(settings.Filter, (byte)RequestKind.ShardUpdate, update!.BaseFrame,
-            Canonical.ToArray(update), Bytes32.Zero, 0, Proposer.Head + EntryDesk.RepeatFrames,
+            Canonical.ToArray(update), Bytes32.Zero, 0, Proposer.Head + EntryProposer.RepeatFrames,
             settings.Signer.PublicKey, ReadOnlyMemory<byte>.Empty);
         settings.Chain!.Tell(new SubmitRequest(request with
         {

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -12,21 +11,21 @@ sealed record MirrorFlushed(AtomMap Before, AtomMap? After, Exception? Fault);
 /// so the files last only as long as the channel.</summary>
 sealed class MirrorFlusher
 {
-    readonly IShelfStore _store;
-    readonly IShelfFiles _files;
+    readonly ILsmStore _store;
+    readonly ILsmFiles _files;
     readonly ShardSettings _settings;
     readonly AtomMirror _mirror;
     readonly uint _shard;
 
-    public MirrorFlusher(IShelfStore store, ShardSettings settings, uint shard, AtomMirror mirror, Action onDamage)
+    public MirrorFlusher(ILsmStore store, ShardSettings settings, uint shard, AtomMirror mirror, Action onDamage)
     {
         (_store, _settings, _shard, _mirror) = (store, settings.For(shard), shard, mirror);
-        Policy = new ShelfPace(_settings.MemtableBytesMax);
+        Policy = new FlushPolicy(_settings.MemtableBytesMax);
         store.Remove(shard);
         _files = store.Open(shard, onDamage);
     }
 
-    public ShelfPace Policy { get; }
+    public FlushPolicy Policy { get; }
 
     public void Close()
     {
@@ -42,7 +41,7 @@ sealed class MirrorFlusher
             return;
         var before = _mirror.Atoms;
         Policy.Begin(before);
-        Background.Pipe(() => _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())), owner,
+        Background.Pipe(() => _files.RunAsync(() => LsmWriter.Write(before, _settings.Rules, _files.Create())), owner,
             success: after => new MirrorFlushed(before, after, null),
             failure: fault => new MirrorFlushed(before, null, fault));
     }

@@ -52,15 +52,15 @@ sealed class RecordCodec
             => PeerId.TryFromBytes(b.Span, out var id) ? id : null);
         yield return Bytes<VersionVector>("versions", static v => v.ToArray(), static b
             => VersionVector.TryRead(b.Span, out var versions) ? versions : null);
-        yield return Bytes<ShardPast>("past", static v => v.ToArray(), static b
-            => ShardPast.TryRead(b, out var past) ? past : null);
+        yield return Bytes<ShardSnapshot>("past", static v => v.ToArray(), static b
+            => ShardSnapshot.TryRead(b, out var past) ? past : null);
         yield return Bytes<HgRequest>("request", static v => v.Encode(), static b
             => HgRequest.TryRead(b, out var request) ? request : null);
         // Encoded as ops with a zero timestamp.
         yield return Bytes<IReadOnlyList<OpBody>>("ops",
-            static v => new ShardPast([], 0, default, OpSequence.Of(v.Select(
+            static v => new ShardSnapshot([], 0, default, OpSequence.Of(v.Select(
                 static op => Op.Cover(op, 0, default)))).ToArray(),
-            static b => ShardPast.TryRead(b, out var past)
+            static b => ShardSnapshot.TryRead(b, out var past)
                 ? past!.Ops.Select(static op => op.Body).ToArray()
                 : null);
     }

@@ -1,5 +1,5 @@
 using System.Collections.Frozen;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;

@@ -160,7 +160,7 @@ sealed class RemoteShardRunner : ReceiveActor, IWithTimers, IWithUnboundedStash,
         _changed.Clear();
     }
 
-    static ShardPast PageOf(IEnumerable<Op> ops) => new([], 0, default, OpSequence.Of(ops));
+    static ShardSnapshot PageOf(IEnumerable<Op> ops) => new([], 0, default, OpSequence.Of(ops));
 
     /// <summary>Has the leader repair a missing or damaged blob from another member, then reads it.</summary>
     async Task<object> ReadAsync(IActorRef self, ReadBlob message)

@@ -1,12 +1,11 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;

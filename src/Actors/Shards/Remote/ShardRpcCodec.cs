@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Shards.Remote;
@@ -14,7 +13,7 @@ namespace QuilActors.Actors.Shards;
 /// <param name="Gone">The purged atoms.</param>
 /// <param name="Atoms">All ops of the changed atoms.</param>
 /// <param name="IsWhole">Marks the end of the initial transfer.</param>
-sealed record AtomsSeen(IReadOnlyList<AtomKey> Gone, ShardPast Atoms, bool IsWhole);
+sealed record AtomsSeen(IReadOnlyList<AtomKey> Gone, ShardSnapshot Atoms, bool IsWhole);
 
 /// <summary>To a remote shard during the initial transfer: credit for one more page.</summary>
 sealed record MoreAtoms;

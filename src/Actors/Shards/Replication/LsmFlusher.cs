@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -9,12 +8,12 @@ namespace QuilActors.Actors.Shards;
 /// <param name="Work">The flush.</param>
 /// <param name="Listed">The last event of the manifest that it wrote; null if it wrote none.</param>
 /// <param name="Fault">The error, if it failed.</param>
-sealed record LsmFlushed(Shelving Work, long? Listed, Exception? Fault);
+sealed record LsmFlushed(LsmFlush Work, long? Listed, Exception? Fault);
 
 /// <summary>Schedules a shard's LSM flushes and manifests, which determine where recovery starts in the journal. A
 /// manifest is confirmed only when all members hold its batches, because a replica that recovers from it cannot serve
 /// them. Part of the shard actor; a small shard never flushes.</summary>
-sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings settings)
+sealed class LsmFlusher(ILsmFiles files, ShardReplica replica, ShardSettings settings)
 {
     /// <summary>Idle frames after which a partly filled memtable is flushed.</summary>
     const int QuietFrames = 8;
@@ -32,9 +31,9 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     int _quiet;
     bool _isManifestRequested;
 
-    public IShelfFiles Files => files;
+    public ILsmFiles Files => files;
 
-    public ShelfPace Policy { get; } = new(settings.MemtableBytesMax);
+    public FlushPolicy Policy { get; } = new(settings.MemtableBytesMax);
 
     /// <summary>Whether the shard has atoms in LSM files.</summary>
     public bool IsUsed { get; private set; }
@@ -130,13 +129,13 @@ sealed class LsmFlusher(IShelfFiles files, ShardReplica replica, ShardSettings s
     }
 
     // On any thread.
-    LsmFlushed Write(Shelving work, JournalMark? mark)
+    LsmFlushed Write(LsmFlush work, JournalMark? mark)
     {
         try
         {
             work.Write(files.Create);
             if (mark is { } last)
-                files.Propose(new ShelfList(last, work.Past, work.After!));
+                files.Propose(new LsmManifest(last, work.Past, work.After!));
             return new LsmFlushed(work, mark?.Number, null);
         }
         catch (IOException fault)

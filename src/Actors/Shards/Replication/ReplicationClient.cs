@@ -24,7 +24,7 @@ sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
 /// <param name="Pull">The pull that made it necessary.</param>
 /// <param name="Past">The snapshot header, without ops; null if the transfer failed.</param>
 /// <param name="Gathered">The atoms, whose blobs were fetched too; null if they do not match the entry.</param>
-sealed record SnapshotCopied(Pull Pull, ShardPast? Past, SnapshotReceiver? Gathered);
+sealed record SnapshotCopied(Pull Pull, ShardSnapshot? Past, SnapshotReceiver? Gathered);
 
 /// <summary>The result of copying a replica's newest state.</summary>
 /// <param name="IsFork">It is on the winning branch of a forked log. Otherwise this replica only lags behind.</param>
@@ -144,8 +144,9 @@ sealed class ReplicationClient(
         var (peer, cut, count) = (pull.Peer, gatherer.Versions, 0);
         var failed = new SnapshotCopied(pull, null, null);
         var attempts = 1;
-        while (await RepeatAsync(AskForPageAsync, static reply => reply is not null, attempts) is PastReply reply
-            && ShardPast.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
+        while (await RepeatAsync(AskForPageAsync, static reply => reply is not null, attempts)
+            is SnapshotPageReply reply
+            && ShardSnapshot.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
             && (page.Ops.Count > 0 || count == reply.Total))
         {
             count += page.Ops.Count;
@@ -161,7 +162,7 @@ sealed class ReplicationClient(
             {
                 gatherer.Add(page);
                 return isLast
-                    && (entry is null || EntryDesk.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules)));
+                    && (entry is null || EntryProposer.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules)));
             });
             if (isLast)
                 return new SnapshotCopied(pull, page with { Ops = OpSequence.Of([]) }, isSigned ? gatherer : null);
@@ -169,7 +170,8 @@ sealed class ReplicationClient(
         }
         return failed;
 
-        Task<HgReply?> AskForPageAsync() => client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count));
+        Task<HgReply?> AskForPageAsync()
+            => client.AskAsync(peer, new GetSnapshotPage(replica.Shard.Number, cut, (uint)count));
     }
 
     static async Task<T> RepeatAsync<T>(Func<Task<T>> step, Func<T, bool> isDone, int attempts)

@@ -1,16 +1,15 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Hypergraph.Resharding;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -39,7 +38,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly ShardIndex _index;
     readonly BlobTrie _trie;
     readonly EntryCoordinator _entries;
-    readonly PastKeeper _compactor;
+    readonly LogCompactor _compactor;
     readonly SnapshotSender _snapshotSender;
     readonly AppendLinks _links = new();
     readonly PullPlan _plan = new();
@@ -71,7 +70,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _replica.State.IsHeard = false;
         _replica.State.IsIndexed = false;
         _index = new ShardIndex(_replica);
-        _compactor = new PastKeeper(_replica);
+        _compactor = new LogCompactor(_replica);
         _snapshotSender = new SnapshotSender(_replica);
         _holds = Holds();
         _askers = new ShardWaiters(shard);
@@ -116,7 +115,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     LogTips Tips => new([.. _replica.Ends]);
 
-    bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
+    bool LacksBase => _placement.Generation > 0 && !MigrationRules.HasBase(_replica.Versions);
 
     // A replay for inspection must leave the files of the running shard alone.
     static ShardSettings Isolated(ShardSettings settings)
@@ -285,7 +284,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                 case GetLogRange:
                     Answer(Sender, new LogRange(_replica.Compacted, _replica.Versions));
                     break;
-                case GetPast get:
+                case GetSnapshotPage get:
                     Answer(Sender, _snapshotSender.Answer(message.From, get));
                     break;
                 case GetBatches get:
@@ -341,7 +340,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // could resurrect removed atoms.
     bool AreOutlived(List<Batch> batches, Bytes32 from)
         => batches.Exists(static batch => batch.Carries) && !_members.Contains(from)
-            && Heritage.IsOutlived(_replica.Past);
+            && MigrationRules.IsOutlived(_replica.Past);
 
     // Journals and applies the batches that still continue the log, then calls back.
     void Take(IReadOnlyList<Batch> batches, Action<BatchStanding> then)
@@ -465,7 +464,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             // The first entry of a new shard may need this node's signature, and that needs the base.
             if (LacksBase || _compactor.Newest?.Cut[message.Pull.Author] >= message.Pull.From)
                 _replication.CopySnapshot(
-                    message.Pull, _compactor.Newest, NewReceiver(_compactor.Newest?.Cut ?? Heritage.Base));
+                    message.Pull, _compactor.Newest, NewReceiver(_compactor.Newest?.Cut ?? MigrationRules.Base));
             else
                 OnCopied(new SnapshotCopied(message.Pull, null, null));
             return;
@@ -501,7 +500,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         AdoptSnapshot(past, gathered, _plan.OnPulled);
     }
 
-    void AdoptSnapshot(ShardPast past, SnapshotReceiver gathered, Action then, IReadOnlyList<Batch>? salvage = null)
+    void AdoptSnapshot(ShardSnapshot past, SnapshotReceiver gathered, Action then, IReadOnlyList<Batch>? salvage = null)
     {
         var before = _replica.State.Atoms;
         _replica.State.IsHeard = false;

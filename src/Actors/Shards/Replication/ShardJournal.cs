@@ -2,9 +2,8 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Shards;
 
@@ -38,7 +37,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     readonly JournalTrimmer _trimmer;
 
     /// <summary>The LSM manifest found at startup, until its last event has been verified.</summary>
-    ShelfList? _manifest;
+    LsmManifest? _manifest;
     SnapshotReceiver? _parts;
     (long Number, Bytes32 Hash)? _newest;
 
@@ -66,7 +65,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         }
         Recover<SnapshotOffer>(Begin);
         Recover<ShardSnapshotPart>(part => ReceiverOf(part.Page).Add(part.Page));
-        Recover<ShardPast>(past => Replay(past, isMerge: false));
+        Recover<ShardSnapshot>(past => Replay(past, isMerge: false));
         Recover<MergedSnapshot>(merged => Replay(merged.Page, isMerge: true));
         Recover<SnapshotPage>(page =>
         {
@@ -186,7 +185,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             success: covered => new SnapshotFound(covered), failure: _ => new SnapshotFound(0));
     }
 
-    /// <inheritdoc cref="ShelfPace.PauseAfter"/>
+    /// <inheritdoc cref="FlushPolicy.PauseAfter"/>
     protected TimeSpan PauseAfter(Batch batch) => _flusher?.Policy.PauseAfter(batch.Length) ?? TimeSpan.Zero;
 
     /// <summary>Runs work that may read LSM files on another thread.</summary>
@@ -199,9 +198,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     /// between.</summary>
     /// <param name="salvage">The batches of a fork repair, stored atomically with the snapshot; otherwise null.</param>
     protected void PersistReceivedSnapshot(
-        ShardPast past, SnapshotReceiver gathered, IReadOnlyList<Batch>? salvage, Action then)
+        ShardSnapshot past, SnapshotReceiver gathered, IReadOnlyList<Batch>? salvage, Action then)
     {
-        var pages = new PastPages(past, gathered.Atoms);
+        var pages = new SnapshotPages(past, gathered.Atoms);
         Next();
 
         void Next()
@@ -320,7 +319,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
 
     void Begin(SnapshotOffer offer)
     {
-        if (offer.Snapshot is ShelfList list)
+        if (offer.Snapshot is LsmManifest list)
         {
             Replica.Begin(list.Past, list.Atoms);
             (_covered, _stale, _savedAtoms) = (list.Mark.Number, list.Mark.Stale, list.Mark.SavedAtoms);
@@ -328,14 +327,14 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             return;
         }
         var loaded = offer.Snapshot as LoadedSnapshot;
-        var past = loaded?.Header ?? (ShardPast)offer.Snapshot;
+        var past = loaded?.Header ?? (ShardSnapshot)offer.Snapshot;
         _covered = _saved = offer.Metadata.SequenceNr;
         Replica.Begin(past, loaded?.Gathered.Atoms);
         (_savedAtoms, _isLoading) = (Replica.PastAtoms, false);
         AddUnflushed(loaded?.Gathered.Bytes ?? past.Ops.Length);
     }
 
-    void Replay(ShardPast past, bool isMerge)
+    void Replay(ShardSnapshot past, bool isMerge)
     {
         if (IsManifestEvent(past.EndsHash))
             return;
@@ -343,7 +342,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         Begin(past with { Ops = OpSequence.Of([]) }, _parts!, isMerge);
     }
 
-    void Begin(ShardPast past, SnapshotReceiver gathered, bool isMerge)
+    void Begin(ShardSnapshot past, SnapshotReceiver gathered, bool isMerge)
     {
         if (isMerge) Replica.Merge(past, gathered.Atoms);
         else Replica.Begin(past, gathered.Atoms);
@@ -356,7 +355,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
     }
 
     // Pages of a different cut belong to a transfer that a crash interrupted.
-    SnapshotReceiver ReceiverOf(ShardPast page)
+    SnapshotReceiver ReceiverOf(ShardSnapshot page)
         => _parts = _parts?.Versions.Equals(page.Versions) == true ? _parts : NewReceiver(page.Versions);
 
     bool IsManifestEvent(Bytes32 hash)

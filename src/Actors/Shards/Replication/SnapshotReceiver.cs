@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -9,7 +8,7 @@ namespace QuilActors.Actors.Shards;
 /// bound its memory. Not thread-safe.</summary>
 /// <param name="versions">The snapshot's cut.</param>
 /// <param name="files">Null to keep everything in memory.</param>
-sealed class SnapshotReceiver(VersionVector versions, IShelfFiles? files, ShardSettings settings)
+sealed class SnapshotReceiver(VersionVector versions, ILsmFiles? files, ShardSettings settings)
 {
     long _unflushedBytes;
 
@@ -20,7 +19,7 @@ sealed class SnapshotReceiver(VersionVector versions, IShelfFiles? files, ShardS
     /// <summary>The total size of the pages so far.</summary>
     public long Bytes { get; private set; }
 
-    public void Add(ShardPast page)
+    public void Add(ShardSnapshot page)
     {
         Atoms = Atoms.With(page.Ops);
         Bytes += page.Ops.Length;
@@ -29,7 +28,7 @@ sealed class SnapshotReceiver(VersionVector versions, IShelfFiles? files, ShardS
         _unflushedBytes = 0;
         try
         {
-            Atoms = ShelfWriter.Write(Atoms, settings.Rules, files.Create());
+            Atoms = LsmWriter.Write(Atoms, settings.Rules, files.Create());
         }
         catch (IOException)
         {

@@ -13,7 +13,7 @@ sealed class SnapshotSender(ShardReplica replica)
 
     readonly SortedDictionary<Bytes32, Transfer> _transfers = [];
 
-    public HgReply Answer(Bytes32 member, GetPast get)
+    public HgReply Answer(Bytes32 member, GetSnapshotPage get)
     {
         var known = _transfers.GetValueOrDefault(member);
         // The reply was lost or late.
@@ -23,7 +23,7 @@ sealed class SnapshotSender(ShardReplica replica)
         if (pages is null || pages.Told != get.From || !pages.Versions.Equals(get.Cut))
             return new HgRefused(HgRefusal.Unavailable, "this replica cannot serve that snapshot page");
         var page = pages.Next(ReplicationLimits.PageBytesMax);
-        var reply = new PastReply(pages.Told + (pages.HasMore ? 1u : 0), page.ToArray());
+        var reply = new SnapshotPageReply(pages.Told + (pages.HasMore ? 1u : 0), page.ToArray());
         if (pages.HasMore || get.From > 0) _transfers[member] = new Transfer(get, reply, pages.HasMore ? pages : null);
         else _transfers.Remove(member);
         return reply;
@@ -39,7 +39,7 @@ sealed class SnapshotSender(ShardReplica replica)
     }
 
     /// <param name="Rest">Null after the last page.</param>
-    sealed record Transfer(GetPast Request, PastReply Reply, PastPages? Rest)
+    sealed record Transfer(GetSnapshotPage Request, SnapshotPageReply Reply, SnapshotPages? Rest)
     {
         public int SilentFrames { get; set; }
     }

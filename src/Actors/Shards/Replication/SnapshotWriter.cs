@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Shards;
 /// <summary>One compaction of a shard's journal: encodes an immutable cut page by page, while the shard goes on. Its
 /// steps may run on any thread, one at a time.</summary>
 /// <param name="disk">The free and total bytes of the node's disk; zeros if they are unknown.</param>
-sealed class SnapshotWriter(PastPages pages, int pageBytes, Func<(long Free, long Total)> disk)
+sealed class SnapshotWriter(SnapshotPages pages, int pageBytes, Func<(long Free, long Total)> disk)
 {
     /// <summary>A generous estimate of a compressed atom.</summary>
     const long AtomBytes = 512;

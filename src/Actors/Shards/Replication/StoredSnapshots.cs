@@ -1,13 +1,13 @@
 using Akka.Persistence;
 using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Shards;
 
 /// <summary>A <see cref="PagedSnapshot"/> whose pages have been merged.</summary>
 /// <param name="Header">Has no ops.</param>
-sealed record LoadedSnapshot(ShardPast Header, SnapshotReceiver Gathered);
+sealed record LoadedSnapshot(ShardSnapshot Header, SnapshotReceiver Gathered);
 
 /// <summary>Reads the snapshots of a shard outside its actor.</summary>
 sealed class StoredSnapshots(EventStores stores, string stream)

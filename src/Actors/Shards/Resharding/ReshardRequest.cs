@@ -1,9 +1,9 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
+using QuilActors.Protocols.Hypergraph.Resharding;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -40,12 +40,12 @@ sealed class ReshardRequest(ShardSettings settings)
 
     /// <param name="now">The shards that serve.</param>
     /// <param name="stage">This node's stage, if resharding is in progress.</param>
-    public ShardChange Progress(ShardPlacement now, ChangeoverStage stage, ulong head)
+    public ShardChange Progress(ShardPlacement now, ReshardingStage stage, ulong head)
     {
         if (Plan is { Placement: var goal } && goal.Generation > now.Generation)
         {
             return new(now, goal, !Plan.IsDecided ? ShardChangeStep.Closing
-                : stage == ChangeoverStage.Copying ? ShardChangeStep.Copying : ShardChangeStep.Switching);
+                : stage == ReshardingStage.Copying ? ShardChangeStep.Copying : ShardChangeStep.Switching);
         }
         if (Plan?.Placement == now && Plan.Known.Wanted is { } bits)
             return new(now, NextGeneration(now, bits), Plan.IsFinal ? ShardChangeStep.Closing : ShardChangeStep.Asked);

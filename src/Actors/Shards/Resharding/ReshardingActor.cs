@@ -6,8 +6,8 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Hypergraph.Resharding;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -36,7 +36,7 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
     ShardPlan? _plan;
     ReplicaRing _ring;
     ShardMigration? _migration;
-    ChangeoverStage _stage;
+    ReshardingStage _stage;
     Instant _since;
     string _lastError = "";
     int _rounds;
@@ -104,7 +104,7 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
         if (_isAtWork)
             return;
         if (_migration is { } work)
-            Run(() => PollAsync(work, _ring.Others, _stage == ChangeoverStage.Quiet));
+            Run(() => PollAsync(work, _ring.Others, _stage == ReshardingStage.Quiet));
         else if (_plan is { IsDecided: true, Placement: var next } plan && next.Generation > Serving.Generation)
             Keep(_kept with { Others = [.. _kept.Others.Union([next.First])] }, () => Begin(plan));
         // Only older generations: a newer one belongs to a resharding that a restart interrupted.
@@ -122,7 +122,7 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
         (_rounds, _hasLostDisk, _isClosed, _lastError) = (0, null, false, "");
         ShardLog.ReshardingStarted(Context, from, plan.Placement);
         _region.Tell(new PrepareShards(plan.Placement));
-        Reach(ChangeoverStage.Copying);
+        Reach(ReshardingStage.Copying);
         Pause(PollInterval);
     }
 
@@ -141,35 +141,35 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
     {
         var (work, waited) = (_migration!, Now - _since);
         var needed = (_ring.Members.Count / 2) + 1 - (_ring.Members.Contains(Own) ? 1 : 0);
-        ChangeoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
+        ReshardingStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
         if (others.Length >= needed)
             _hasLostDisk ??= !polled.HasOwn && polled.Others.Any(static reply => reply.HasYours);
         // The chain counts like a member's answer, and is the only source that a non-member has.
         if (_plan!.HasSettled(work.To.Generation))
-            others = [.. others, ChangeoverStage.Settled];
-        var isSettled = others.Contains(ChangeoverStage.Settled);
+            others = [.. others, ReshardingStage.Settled];
+        var isSettled = others.Contains(ReshardingStage.Settled);
         // Once the new shards have entries, members may purge tombstones, so carried ops could resurrect atoms.
         var carries = !isSettled && _hasLostDisk == false && _ring.Members.Contains(Own);
-        var next = _stage == ChangeoverStage.Copying ? _stage
-            : _isClosed ? ChangeoverStage.Serving
-            : ChangeoverPace.Next(_stage, others, needed, waited);
-        if (_stage == ChangeoverStage.Quiet && polled.OpenWrites == 0)
-            _region.Tell(new StageReached(ChangeoverStage.Quiet));
-        else if (next == ChangeoverStage.Serving && !_isClosed && waited < ChangeoverPace.QuietMax)
-            next = ChangeoverStage.Quiet;
+        var next = _stage == ReshardingStage.Copying ? _stage
+            : _isClosed ? ReshardingStage.Serving
+            : ReshardingCutover.Next(_stage, others, needed, waited);
+        if (_stage == ReshardingStage.Quiet && polled.OpenWrites == 0)
+            _region.Tell(new StageReached(ReshardingStage.Quiet));
+        else if (next == ReshardingStage.Serving && !_isClosed && waited < ReshardingCutover.QuietMax)
+            next = ReshardingStage.Quiet;
         if (_hasLostDisk is null && !isSettled)
         {
             Pause(RetryAfter);
             return;
         }
-        if (next == ChangeoverStage.Serving)
+        if (next == ReshardingStage.Serving)
         {
             _isClosed = true;
             _region.Tell(new CloseShards());
         }
         else if (next != _stage)
             Reach(next);
-        Run(() => CarryAsync(work, _stage == ChangeoverStage.Copying ? Clock.Now(Context.System) : null, carries));
+        Run(() => CarryAsync(work, _stage == ReshardingStage.Copying ? Clock.Now(Context.System) : null, carries));
     }
 
     static async Task<Carried> CarryAsync(ShardMigration work, Instant? copies, bool carries)
@@ -193,17 +193,17 @@ sealed class ReshardingActor : NumberedJournal, IWithTimers, IInspectable
             });
             return;
         }
-        if (_stage == ChangeoverStage.Copying && (carried.Ops < FewOps || ++_rounds == RoundsMax))
-            Reach(ChangeoverStage.Ready);
-        Pause(_stage == ChangeoverStage.Quiet ? QuietPollInterval : PollInterval);
+        if (_stage == ReshardingStage.Copying && (carried.Ops < FewOps || ++_rounds == RoundsMax))
+            Reach(ReshardingStage.Ready);
+        Pause(_stage == ReshardingStage.Quiet ? QuietPollInterval : PollInterval);
     }
 
     // Quiet is announced only when no write is in flight.
-    void Reach(ChangeoverStage stage)
+    void Reach(ReshardingStage stage)
     {
         (_stage, _since) = (stage, Now);
-        _region.Tell(new HoldWrites(stage == ChangeoverStage.Quiet));
-        if (stage != ChangeoverStage.Quiet)
+        _region.Tell(new HoldWrites(stage == ReshardingStage.Quiet));
+        if (stage != ReshardingStage.Quiet)
             _region.Tell(new StageReached(stage));
     }
 

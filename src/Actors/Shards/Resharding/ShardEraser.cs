@@ -3,7 +3,7 @@ using Akka.Persistence;
 using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Storage.Events;
+using QuilActors.Storage.Plugins;
 
 namespace QuilActors.Actors.Shards;
 

@@ -2,7 +2,7 @@ using System.Text;
 using Akka.Actor;
 using QuilActors.Actors.Services;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;

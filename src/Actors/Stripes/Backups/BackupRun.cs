@@ -5,13 +5,13 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Stripes;

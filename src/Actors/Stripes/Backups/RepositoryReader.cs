@@ -1,9 +1,7 @@
 using QuilActors.Actors.Keys;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Backups;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Stripes;

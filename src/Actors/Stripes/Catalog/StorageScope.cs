@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Shards;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

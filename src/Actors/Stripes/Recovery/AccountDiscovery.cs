@@ -1,10 +1,10 @@
 using Akka.Actor;
 using QuilActors.Actors.Market;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 

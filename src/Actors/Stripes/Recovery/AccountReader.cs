@@ -5,9 +5,9 @@ using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 

@@ -1,11 +1,11 @@
 using Akka.Actor;
 using QuilActors.Actors.Keys;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Stripes;

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

@@ -2,8 +2,8 @@ using Akka.Actor;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

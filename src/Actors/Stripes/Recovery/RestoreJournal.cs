@@ -1,7 +1,7 @@
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;

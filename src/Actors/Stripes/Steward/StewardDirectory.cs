@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
@@ -25,9 +25,9 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
 
     Bytes32 Own => scope.Ports.Identity.PublicKey;
 
-    public async Task<MemberStanding> MembersAsync()
-        => await scope.Consensus.TryAsk(GetMembers.Instance, Deadlines.Replica) as MemberStanding
-            ?? MemberStanding.None;
+    public async Task<MembershipStatus> MembersAsync()
+        => await scope.Consensus.TryAsk(GetMembers.Instance, Deadlines.Replica) as MembershipStatus
+            ?? MembershipStatus.None;
 
     public async Task<bool> IsFromMemberAsync(RequestReceived received)
         => received.From.Ed25519Key() is { } sender && (await MembersAsync()).CurrentKeys.Contains(sender);

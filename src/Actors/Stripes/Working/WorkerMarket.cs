@@ -2,7 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Ledger.Deals;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 

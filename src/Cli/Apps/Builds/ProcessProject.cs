@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using QuilActors.Hocon;
 using QuilActors.Host.Apps;
 using QuilActors.Host.Setup;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;

@@ -1,6 +1,5 @@
-using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Audit;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Graphs;
 

@@ -1,6 +1,7 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -9,7 +10,7 @@ namespace QuilActors.Gateways.Apps;
 sealed class AppObjects(ObjectAccess objects) : IAppObjects
 {
     public Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
         Func<int, byte[]>? allocate = null)
         => ObjectAccess.RefusingAsync(async () =>
         {
@@ -23,7 +24,7 @@ sealed class AppObjects(ObjectAccess objects) : IAppObjects
         });
 
     public Task<ReadOnlyMemory<byte>> GetRangeAsync(
-        Signer user, string bucket, string key, int from, int length, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string key, int from, int length, CancellationToken cancel)
         => ObjectAccess.RefusingAsync(async () =>
         {
             if (await objects.FindAsync(user, bucket, key, cancel) is not { } info || (long)info.Size < from + length)
@@ -34,7 +35,7 @@ sealed class AppObjects(ObjectAccess objects) : IAppObjects
         });
 
     public async Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel)
     {
         var begin = new BeginUpload(bucket, key, ContentTypes.Of(key), FilesLimits.NoNotes)
@@ -46,7 +47,7 @@ sealed class AppObjects(ObjectAccess objects) : IAppObjects
     }
 
     public async Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
     {
         var list = new ListObjects(bucket, prefix, "", after ?? "", FilesLimits.ListItemsMax);
         while (true)
@@ -58,7 +59,7 @@ sealed class AppObjects(ObjectAccess objects) : IAppObjects
         }
     }
 
-    public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+    public Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
         => ObjectAccess.RefusingAsync(() => objects.DeleteAsync(
             user, new DeleteObject(bucket, key) { Cause = ObjectAccess.CauseOf(user) }, cancel));
 

@@ -1,10 +1,12 @@
 using System.Text;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -47,9 +49,9 @@ sealed class GraphBinding(GraphDatabase graphs)
             Refusal.Denied, Policy.Denial(user.User, GraphRights.Read, GraphRights.ArnFront + graph.Text));
     }
 
-    static async Task<GuestMessage> QueryAsync(string text, SparqlRequest request, GraphTurn turn)
+    static async Task<GuestMessage> QueryAsync(string text, SparqlRequest request, QueryContext turn)
     {
-        var query = await turn.ComputeAsync(() => new Query(text, request));
+        var query = await turn.ComputeAsync(() => new ParsedQuery(text, request));
         var format = query.Form is QueryForm.Select or QueryForm.Ask ? RdfFormat.Json : RdfFormat.NTriples;
         return await turn.ReadAsync(source =>
         {
@@ -60,7 +62,7 @@ sealed class GraphBinding(GraphDatabase graphs)
         });
     }
 
-    static async Task<GuestMessage> UpdateAsync(string text, SparqlRequest request, GraphTurn turn)
+    static async Task<GuestMessage> UpdateAsync(string text, SparqlRequest request, QueryContext turn)
     {
         var update = await turn.ComputeAsync(() => new Update(text, request));
         await turn.ChangeAsync(update.Run, update.Reads);

@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Keys;
 
@@ -57,7 +56,7 @@ sealed class KeyBinding(ServicesClient services)
     }
 
     async Task<Input> RunAsync(
-        Signer user, string action, AppBinding binding, JsonObject input, CancellationToken cancel)
+        AccessKeyOwner user, string action, AppBinding binding, JsonObject input, CancellationToken cancel)
     {
         input["KeyId"] = BindingTargets.KeyId(binding.Target);
         return Input.Parse(await services.RunKeyStepAsync(user, action, Answer.Utf8(input.Tidy()), cancel));

@@ -2,15 +2,16 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Stores;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Query.Sparql;
+using QuilActors.Query.Sparql.Requests;
 using QuilActors.Storage.Graphs;
-using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Apps;
 
 /// <summary>One operation of a guest on a key-value store in its graph.</summary>
-sealed class KeyValueCall(HostCall call, SparqlRequest request, GraphTurn turn)
+sealed class KeyValueCall(HostCall call, SparqlRequest request, QueryContext turn)
 {
     public const string GetOp = "graph.get", SetOp = "graph.set", CompareAndSetOp = "graph.compareAndSet";
 
@@ -34,7 +35,7 @@ sealed class KeyValueCall(HostCall call, SparqlRequest request, GraphTurn turn)
 
     async Task<string?> SelectAsync(string text)
     {
-        var query = await turn.ComputeAsync(() => new Query(text, request));
+        var query = await turn.ComputeAsync(() => new ParsedQuery(text, request));
         return await turn.ReadAsync(source => query.Select(source).FirstOrDefault()?[0]?.Text);
     }
 

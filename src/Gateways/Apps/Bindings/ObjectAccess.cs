@@ -1,13 +1,13 @@
 using System.Security.Cryptography;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.S3;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -39,7 +39,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
     }
 
     /// <returns>Null if there is no such key.</returns>
-    public async Task<ObjectInfo?> FindAsync(Signer user, string bucket, string key, CancellationToken cancel)
+    public async Task<ObjectInfo?> FindAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
     {
         try
         {
@@ -52,14 +52,15 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
     }
 
     /// <param name="info">What <see cref="FindAsync"/> returned to this user.</param>
-    public async Task CopyAsync(Signer user, ObjectInfo info, ByteRange range, Stream output, CancellationToken cancel)
+    public async Task CopyAsync(
+        AccessKeyOwner user, ObjectInfo info, ByteRange range, Stream output, CancellationToken cancel)
     {
         info = await _encryption.OpenAsync(RequestOf(user, info.Bucket, info.Key, cancel), info);
         await new BlockReader(files).CopyAsync(info, range.Start, range.Length, output, cancel);
     }
 
     /// <inheritdoc cref="CopyAsync"/>
-    public async Task<byte[]> ReadAsync(Signer user, ObjectInfo info, ByteRange range, CancellationToken cancel)
+    public async Task<byte[]> ReadAsync(AccessKeyOwner user, ObjectInfo info, ByteRange range, CancellationToken cancel)
     {
         var content = new byte[range.Length];
         await CopyAsync(user, info, range, new MemoryStream(content), cancel);
@@ -68,7 +69,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
 
     /// <returns>Null if the upload's condition does not hold.</returns>
     public async Task<ObjectInfo?> PutAsync(
-        Signer user, BeginUpload begin, ReadOnlyMemory<byte> content, CancellationToken cancel)
+        AccessKeyOwner user, BeginUpload begin, ReadOnlyMemory<byte> content, CancellationToken cancel)
     {
         var request = await AdmitAsync(
             RequestOf(user, begin.Bucket, begin.Key, cancel) with { Precondition = begin.Condition }, "PutObject");
@@ -93,13 +94,13 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         }
     }
 
-    public async Task<ObjectDeleted> DeleteAsync(Signer user, DeleteObject delete, CancellationToken cancel)
+    public async Task<ObjectDeleted> DeleteAsync(AccessKeyOwner user, DeleteObject delete, CancellationToken cancel)
     {
         await AdmitAsync(RequestOf(user, delete.Bucket, delete.Key, cancel), "DeleteObject");
         return await files.AskAsync(delete, cancel);
     }
 
-    public async Task<ObjectPage> ListAsync(Signer user, ListObjects list, CancellationToken cancel)
+    public async Task<ObjectPage> ListAsync(AccessKeyOwner user, ListObjects list, CancellationToken cancel)
     {
         var query = new Dictionary<string, string> { ["prefix"] = list.Prefix, ["max-keys"] = $"{list.Max}" };
         if (list.Delimiter.Length > 0)
@@ -108,7 +109,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         return await files.AskAsync(list, cancel);
     }
 
-    public static Cause CauseOf(Signer user)
+    public static Cause CauseOf(AccessKeyOwner user)
         => user.User == Call.Root ? Cause.Node : Cause.Node with { Principal = user.User };
 
     /// <summary>No client compares the ETag of a history's object, and its blocks have hashes of their own.</summary>
@@ -121,7 +122,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
             : request.User is null ? ValueTask.FromResult(request)
             : throw new Refusal(Refusal.Denied, $"the bucket {AppNames.Bucket} is reserved for the nodes");
 
-    S3Request RequestOf(Signer user, string bucket, string? key, CancellationToken cancel)
+    S3Request RequestOf(AccessKeyOwner user, string bucket, string? key, CancellationToken cancel)
     {
         if (key is not null && !ObjectRules.IsKey(key))
             throw Input.Wrong("a key", $"1 to {ObjectRules.KeyBytesMax} bytes, including any prefix");

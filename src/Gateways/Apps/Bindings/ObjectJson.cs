@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.S3;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Metrics;
-using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Storage.Graphs;
 

@@ -1,6 +1,5 @@
 using QuilActors.Actors.Apps;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

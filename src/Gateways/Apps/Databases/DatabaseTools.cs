@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

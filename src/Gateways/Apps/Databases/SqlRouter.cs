@@ -2,7 +2,7 @@ using System.Text.Json;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

@@ -1,7 +1,7 @@
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -10,7 +10,7 @@ namespace QuilActors.Gateways.Apps;
 sealed class AppBuckets(FilesClient files, Account account)
 {
     /// <summary>Checks the deployer against the buckets' policies, and returns the buckets to create.</summary>
-    public async Task<List<string>> CheckAsync(Signer user, AppManifest manifest, CancellationToken cancel)
+    public async Task<List<string>> CheckAsync(AccessKeyOwner user, AppManifest manifest, CancellationToken cancel)
     {
         var missing = new List<string>();
         foreach (var name in manifest.BucketNames())

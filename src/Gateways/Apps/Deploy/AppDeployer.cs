@@ -1,9 +1,9 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -27,14 +27,15 @@ sealed class AppDeployer(
     readonly AppBuckets _buckets = new(files, services.Account);
 
     /// <summary>Deploys a zip file that has app.conf at its root.</summary>
-    public Task<AppUpdate> DeployAsync(Signer user, Stream zip, CancellationToken cancel)
+    public Task<AppUpdate> DeployAsync(AccessKeyOwner user, Stream zip, CancellationToken cancel)
         => DeployAsync(user, zip, outbound: null, cancel);
 
     /// <param name="outbound">An <see cref="OutboundChoice"/>; null keeps the live one.</param>
     /// <param name="access">One of <see cref="SiteAccess"/>; null if app.conf decides.</param>
     /// <param name="review">Gives the options for the manifest, or refuses it.</param>
     public Task<AppUpdate> DeployAsync(
-        Signer user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel, string? access = null,
+        AccessKeyOwner user, Stream zip, IReadOnlyList<string>? outbound, CancellationToken cancel,
+        string? access = null,
         Func<AppManifest, Task<DeployOptions>>? review = null) => GuardAsync(async () =>
     {
         using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
@@ -53,12 +54,12 @@ sealed class AppDeployer(
 
     /// <param name="archive">The source of the manifest's files; null if it keeps those of the live version.</param>
     public Task<AppUpdate> DeployAsync(
-        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
+        AccessKeyOwner user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
         => DeployAsync(user, manifest, archive, options, static () => Task.CompletedTask, cancel);
 
     /// <param name="storeArchives">Stores those of a process app's archives that are missing.</param>
     public Task<AppUpdate> DeployAsync(
-        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, Func<Task> storeArchives,
+        AccessKeyOwner user, AppManifest manifest, AppArchive? archive, DeployOptions options, Func<Task> storeArchives,
         CancellationToken cancel) => GuardAsync(async () =>
         {
             if (manifest.Process?.IsBuilt() == false)
@@ -82,7 +83,8 @@ sealed class AppDeployer(
         });
 
     /// <summary>Checks the settings and the user's rights.</summary>
-    public async Task CheckAsync(Signer user, AppManifest manifest, DeployOptions options, CancellationToken cancel)
+    public async Task CheckAsync(
+        AccessKeyOwner user, AppManifest manifest, DeployOptions options, CancellationToken cancel)
     {
         ManifestRules.Check(manifest);
         // A leader of the previous level would drop the setting instead of refusing it.
@@ -106,7 +108,8 @@ sealed class AppDeployer(
     /// <param name="version">Null for the one that the live version replaced.</param>
     /// <param name="review">May refuse that version's manifest.</param>
     public Task<AppUpdate> RollbackAsync(
-        Signer user, string name, int? version, CancellationToken cancel, Func<AppManifest, Task>? review = null)
+        AccessKeyOwner user, string name, int? version, CancellationToken cancel,
+        Func<AppManifest, Task>? review = null)
         => GuardAsync(async () =>
         {
             var now = AppCalls.ReadDescription(await services.AskAsync(AppCalls.Describe(name), cancel));
@@ -123,7 +126,7 @@ sealed class AppDeployer(
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         });
 
-    public async Task<AppUpdate> RemoveAsync(Signer user, string name, bool withData, CancellationToken cancel)
+    public async Task<AppUpdate> RemoveAsync(AccessKeyOwner user, string name, bool withData, CancellationToken cancel)
     {
         var update = AppCalls.ReadUpdate(await services.AskAsync(AppCalls.Remove(name, withData, user), cancel));
         scheduleSweep(TimeSpan.Zero);
@@ -133,7 +136,7 @@ sealed class AppDeployer(
     /// <summary>Top-level code can read secrets, so a change that would stop an enabled app is refused.</summary>
     /// <param name="value">Null removes the secret.</param>
     public async Task<AppUpdate> SetSecretAsync(
-        Signer user, string name, string secret, string? value, CancellationToken cancel)
+        AccessKeyOwner user, string name, string secret, string? value, CancellationToken cancel)
     {
         var app = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name), cancel));
         Authorize(user, "lambda:UpdateFunctionConfiguration", app.Manifest);
@@ -198,7 +201,7 @@ sealed class AppDeployer(
     }
 
     /// <summary>The table checks this too, but only after the app's code has run.</summary>
-    void Authorize(Signer user, string action, AppManifest app)
+    void Authorize(AccessKeyOwner user, string action, AppManifest app)
     {
         if (user.Denial(action, AppNames.Arn(services.Account, app.FunctionName)) is { } denial)
             throw new Refusal(Refusal.Denied, denial);
@@ -206,7 +209,7 @@ sealed class AppDeployer(
 
     /// <summary>Does the remaining checks, and changes nothing.</summary>
     async Task<Plan> PrepareAsync(
-        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
+        AccessKeyOwner user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
     {
         // The registry removes a preview's bindings.
         var missing = user.Build?.IsPreview == true ? [] : await _buckets.CheckAsync(user, manifest, cancel);
@@ -249,7 +252,7 @@ sealed class AppDeployer(
 
     /// <summary>A deploy of the root key also applies the pending changes of the app's variables.</summary>
     async Task<IReadOnlyDictionary<string, string>> NextSecretsAsync(
-        Signer user, AppManifest manifest, DeployedApp? live, CancellationToken cancel)
+        AccessKeyOwner user, AppManifest manifest, DeployedApp? live, CancellationToken cancel)
         => manifest.IsJavaScript && user.User == Call.Root
             ? VariableCalls.Read<VariableValues>(
                 await services.AskAsync(VariableCalls.NextSecrets(manifest.Name), cancel)).Values
@@ -261,7 +264,7 @@ sealed class AppDeployer(
             ManifestRules.CheckExports(program.Manifest, exports);
     }
 
-    Task<AppUpdate> CommitAsync(Signer user, Plan plan, Func<Task> storeArchives, CancellationToken cancel)
+    Task<AppUpdate> CommitAsync(AccessKeyOwner user, Plan plan, Func<Task> storeArchives, CancellationToken cancel)
         => StoreAsync(plan.Contents, async lease =>
         {
             await storeArchives();

@@ -1,7 +1,5 @@
 using System.Text;
 using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

@@ -1,7 +1,6 @@
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -38,7 +37,7 @@ sealed class ProcessDeployer(
 
     /// <summary>Tries a deploy without changing anything, and returns the archives that it would need.</summary>
     public async Task<List<AppFile>> CheckAsync(
-        Signer user, AppManifest manifest, string? pool, CancellationToken cancel)
+        AccessKeyOwner user, AppManifest manifest, string? pool, CancellationToken cancel)
     {
         await deployer.CheckAsync(user, manifest, new() { Pool = pool }, cancel);
         var missing = await files.MissingAsync(manifest.Process!.AllArchives(), cancel);
@@ -64,7 +63,7 @@ sealed class ProcessDeployer(
 
     /// <param name="next">Yields the site if the manifest has one, then archives by hash, and then null.</param>
     public async Task<AppUpdate> DeployAsync(
-        Signer user, AppManifest manifest, DeployOptions options, Func<Task<UploadPart?>> next,
+        AccessKeyOwner user, AppManifest manifest, DeployOptions options, Func<Task<UploadPart?>> next,
         CancellationToken cancel)
     {
         if (user.OnlyApp is not null && manifest.Process is { Stack: { Choices: { } sent } stack } process)
@@ -104,7 +103,7 @@ sealed class ProcessDeployer(
 
     /// <summary>The archives that the holder of a deploy token must upload even if they are stored. Otherwise a hash
     /// would be enough to read another app's code.</summary>
-    async Task<List<AppFile>> UnprovenAsync(Signer user, AppManifest manifest, CancellationToken cancel)
+    async Task<List<AppFile>> UnprovenAsync(AccessKeyOwner user, AppManifest manifest, CancellationToken cancel)
         => user.OnlyApp is null ? [] : [.. manifest.Process!.AllArchives()
             .Except((await FindLiveAsync(manifest.Name, cancel))?.Files() ?? [])];
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;

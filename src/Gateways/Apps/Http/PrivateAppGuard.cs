@@ -3,7 +3,7 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -71,10 +71,10 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
 
     static AppHttpError ErrorOf(AuthFailure failure) => new(403, $"{failure.Error}", failure.Message);
 
-    async Task<Signer> AuthorizeAsync(HttpContext http, string keyId, DeployedApp app, CancellationToken cancel)
+    async Task<AccessKeyOwner> AuthorizeAsync(HttpContext http, string keyId, DeployedApp app, CancellationToken cancel)
     {
         var arn = AppNames.Arn(services.Account, app.Manifest.FunctionName);
-        var signer = rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
+        var signer = rootKeys.Secret(keyId) is { } secret ? AccessKeyOwner.Root(secret)
             : await services.FindAsync(keyId, cancel) ?? throw ErrorOf(KeySecret.Unknown(keyId));
         var caller = signer.From(http, services.Account, time).Requester;
         return await services.MayInvokeAsync(caller, new(app.Manifest.FunctionName), Action, cancel)

@@ -1,4 +1,4 @@
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Ports;
 
 namespace QuilActors.Gateways.Apps;
 

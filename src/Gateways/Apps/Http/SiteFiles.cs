@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Caching.Memory;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Storage.Ports;
 
@@ -102,7 +104,7 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
     }
 
     async Task<SiteFile?> FindObjectAsync(
-        DeployedApp app, Signer user, string bucket, string key, CancellationToken cancel)
+        DeployedApp app, AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
     {
         using var finding = await EnterAsync(app, 0, cancel);
         try

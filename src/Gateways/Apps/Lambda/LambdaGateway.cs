@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;

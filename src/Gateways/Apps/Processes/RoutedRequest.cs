@@ -1,6 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Http1;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

@@ -1,7 +1,8 @@
 using System.IO.Pipelines;
+using QuilActors.Actors.Contracts;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;

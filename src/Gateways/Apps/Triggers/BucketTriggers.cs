@@ -1,7 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Apps;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using QuilActors.Crypto.Linux;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Comms.Chat;
 
 /// <summary>A chat archive: the key and page numbering of a history's older messages.</summary>
 /// <param name="First">Number of the first line of page 1.</param>
-sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
+sealed record ChatArchive(ReadOnlyMemory<byte> Key, long First)
 {
     public const int PageLines = 32;
 
@@ -14,7 +14,7 @@ sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
 
     public long PageOf(long line) => (line - First) / PageLines + 1;
 
-    public SealedEvent Close(IReadOnlyList<ChatLine> lines, Entropy entropy) => new(Seal.Wrap(
+    public EncryptedEvent Close(IReadOnlyList<ChatLine> lines, Entropy entropy) => new(Seal.Wrap(
         Key.Span, Fields.Join(writer => Canonical.WriteList(writer, lines)),
             PlaceOf(PageOf(lines[0].Number)), entropy));
 
@@ -31,7 +31,7 @@ sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
 /// long history costs neither memory nor start-up time.</summary>
 sealed class History
 {
-    const string ShelfPart = "shelf", LinePart = "line";
+    const string ArchivePart = "shelf", LinePart = "line";
 
     readonly IParts _notes;
     readonly Entropy _entropy;
@@ -41,21 +41,22 @@ sealed class History
     {
         (_notes, _entropy) = (notes, entropy);
         _recent = [.. parts.Numbered(LinePart).Select(static part => Fields.Split(part.Value, ChatLine.Read))];
-        Shelf = parts.TryGetValue(ShelfPart, out var shelf)
-            ? Fields.Split(shelf, static (ref reader) => new Shelf(reader.Raw(Kdf.KeyBytes).ToArray(), reader.I64()))
-            : NewShelf(1);
+        Archive = parts.TryGetValue(ArchivePart, out var shelf)
+            ? Fields.Split(
+                shelf, static (ref reader) => new ChatArchive(reader.Raw(Kdf.KeyBytes).ToArray(), reader.I64()))
+            : NewArchive(1);
     }
 
-    public Shelf Shelf { get; private set; }
+    public ChatArchive Archive { get; private set; }
 
     public IReadOnlyList<ChatLine> Recent => _recent;
 
     /// <summary>The number of the newest message, even if it was cleared.</summary>
-    public long Last => _recent.Count > 0 ? _recent[^1].Number : Shelf.First - 1;
+    public long Last => _recent.Count > 0 ? _recent[^1].Number : Archive.First - 1;
 
     /// <summary>The next page to archive; null while there are too few messages.</summary>
     public IReadOnlyList<ChatLine>? FullPage
-        => _recent.Count >= 2 * Shelf.PageLines ? _recent[..Shelf.PageLines] : null;
+        => _recent.Count >= 2 * ChatArchive.PageLines ? _recent[..ChatArchive.PageLines] : null;
 
     /// <summary>The messages up to this number have been archived.</summary>
     public void OnShelved(long last)
@@ -76,14 +77,14 @@ sealed class History
     /// <summary>Replaces the archive's key, which makes its pages unreadable in every copy of the journal.</summary>
     internal void Clear()
     {
-        Shelf = NewShelf(Last + 1);
+        Archive = NewArchive(Last + 1);
         OnShelved(Last);
     }
 
-    Shelf NewShelf(long first)
+    ChatArchive NewArchive(long first)
     {
         var key = _entropy(Kdf.KeyBytes);
-        _notes.Put(ShelfPart, [.. key, .. Fields.Join(writer => writer.I64(first))]);
-        return new Shelf(key, first);
+        _notes.Put(ArchivePart, [.. key, .. Fields.Join(writer => writer.I64(first))]);
+        return new ChatArchive(key, first);
     }
 }

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 

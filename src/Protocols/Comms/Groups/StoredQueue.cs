@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 

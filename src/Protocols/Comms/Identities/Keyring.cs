@@ -9,7 +9,7 @@ sealed record SuccessionsAt(Successions State, ulong Head, ulong Final);
 /// <summary>The next step of a pending rotation, recovery or veto.</summary>
 /// <param name="Request">The request to submit; null while waiting.</param>
 /// <param name="Text">The status shown to the user.</param>
-sealed record KeyErrand(IPcasRequest? Request, string Text);
+sealed record KeyChangeStep(IPcasRequest? Request, string Text);
 
 /// <summary>A node's identities, one of which is in use, and their pending rotations, recoveries and vetoes. Only the
 /// intent is stored. Progress is read from the chain each time, so reorgs and restarts need no special
@@ -133,7 +133,7 @@ sealed class Keyring
     }
 
     /// <summary>Null when nothing is to be done for it.</summary>
-    public KeyErrand? ErrandOf(IdentityAddress address, SuccessionsAt chain)
+    public KeyChangeStep? ErrandOf(IdentityAddress address, SuccessionsAt chain)
     {
         if (EntryOf(address) is not { HasErrand: true } entry)
             return null;
@@ -174,7 +174,7 @@ sealed class Keyring
 
     /// <summary>Even a rejected reveal discloses the clique. So it is sent only after the commit is final, and only if
     /// every frame that could include it lies within the reveal window.</summary>
-    static KeyErrand Towards(PcasReveal reveal, SuccessionsAt chain)
+    static KeyChangeStep Towards(PcasReveal reveal, SuccessionsAt chain)
     {
         var commit = reveal.Commit();
         if (chain.State.FrameOf(commit) is not { } frame || chain.Head >= frame + Successions.RevealFramesMax)

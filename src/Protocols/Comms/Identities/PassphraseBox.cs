@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 

@@ -61,7 +61,7 @@ sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, R
     /// <param name="began">When the loss was detected; nothing has been signed since.</param>
     public VoteFloor? Check(FrameNode head, bool isRecent, bool isBehind, Instant began)
     {
-        _firstNew = head.Header.Timestamp > began + genesis.Profile.StampAheadMax ? _firstNew ?? head.Number : null;
+        _firstNew = head.Header.Timestamp > began + genesis.Profile.TimestampAheadMax ? _firstNew ?? head.Number : null;
         Match(head);
         Member[] members = [.. ExpectedMembers.OtherThan(self, genesis, head)];
         Member[] missing = [.. members.Where(member => !_matched.Contains(PeerOf(member)))];

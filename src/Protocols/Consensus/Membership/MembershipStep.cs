@@ -13,12 +13,13 @@ sealed record MembershipStep(Bytes32 Self, IReadOnlyList<Bytes32> Active, IReadO
     /// <param name="hasJoined">The newest change made this node an active member.</param>
     /// <returns>Null if the node waits for no data.</returns>
     public static MembershipStep? Of(
-        Bytes32 self, MemberAim aim, MemberState? state, IReadOnlyList<Bytes32> active, bool hasJoined)
+        Bytes32 self, DesiredMembership aim, MemberState? state, IReadOnlyList<Bytes32> active, bool hasJoined)
         => (aim, state) switch
         {
-            (MemberAim.Member, MemberState.Joining or MemberState.Paused) => new(self, active, [.. active, self]),
-            (not MemberAim.Member, MemberState.Active) => new(self, active, [.. active.Except([self])]),
-            (_, MemberState.Leaving) or (MemberAim.Away, MemberState.Paused) => new(self, active, active),
+            (DesiredMembership.Member, MemberState.Joining or MemberState.Paused)
+                => new(self, active, [.. active, self]),
+            (not DesiredMembership.Member, MemberState.Active) => new(self, active, [.. active.Except([self])]),
+            (_, MemberState.Leaving) or (DesiredMembership.Away, MemberState.Paused) => new(self, active, active),
             (_, MemberState.Active) when hasJoined => new(self, active, active),
             _ => null,
         };

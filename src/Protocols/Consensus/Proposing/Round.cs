@@ -65,9 +65,9 @@ sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     const int RecentSlots = 32;
 
     readonly TimeSpan _slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
-    readonly Surroundings _around = new(peersMin);
+    readonly LeadingConditions _around = new(peersMin);
     readonly Queue<RoundEffect> _effects = new();
-    MasterLine? _pulses;
+    PulseWindow? _pulses;
     LeaderTurn? _turn;
     IReadOnlyList<MeshReport> _mesh = [];
     IReadOnlyList<Vote> _votes = [];
@@ -175,7 +175,7 @@ sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         Requests.Forget(Head.Number);
     }
 
-    public void OnPulse(MasterLine line) => _pulses = line;
+    public void OnPulse(PulseWindow line) => _pulses = line;
 
     /// <summary>Replaces the mesh reports available for inclusion.</summary>
     public void OnMesh(IReadOnlyList<MeshReport> reports) => _mesh = reports;
@@ -238,7 +238,7 @@ sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     }
 
     /// <summary>The node's connectivity or clock status changed.</summary>
-    public void OnAround(Action<Surroundings> change)
+    public void OnAround(Action<LeadingConditions> change)
     {
         change(_around);
         Schedule();

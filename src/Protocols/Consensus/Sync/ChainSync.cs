@@ -9,7 +9,7 @@ namespace QuilActors.Protocols.Consensus;
 /// order.</summary>
 /// <param name="reelFrames">The maximum reorg depth, in frames.</param>
 /// <param name="randomBytes">A source of unpredictable bytes.</param>
-sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> randomBytes, MasterLine line)
+sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> randomBytes, PulseWindow line)
 {
     /// <summary>The timeout of a request to a peer.</summary>
     public static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(5);
@@ -151,7 +151,7 @@ sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> random
     public void OnVotes(Checkpoint final, Checkpoint justified) => (_final, _justified) = (final, justified);
 
     /// <summary>The master clock advanced.</summary>
-    public void OnPulse(MasterLine newer)
+    public void OnPulse(PulseWindow newer)
     {
         line = newer;
         _run?.OnPulse();
@@ -339,14 +339,14 @@ sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> random
 
     public void OnRefused(MastersRefused refused) => _run?.OnRefused(refused);
 
-    public void OnJudged(FrameJudged judged) => _run?.OnJudged(judged);
+    public void OnJudged(FrameValidated judged) => _run?.OnJudged(judged);
 
     /// <summary>One of the journals has stored everything up to this frame.</summary>
     public void OnStored(ulong number) => _run?.OnStored(number);
 
     public void OnJudging(BranchJudging judging) => _run?.OnJudging(judging);
 
-    public void OnJudged(BranchJudged judged) => _run?.OnJudged(judged, _final, _justified);
+    public void OnJudged(BranchValidated judged) => _run?.OnJudged(judged, _final, _justified);
 
     public void OnRefused(BranchRefused refused) => _run?.OnRefused(refused);
 
@@ -357,7 +357,7 @@ sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> random
 
     internal FrameNode Head => _head!;
 
-    internal MasterLine Pulses => line;
+    internal PulseWindow Pulses => line;
 
     /// <summary>Number of the oldest frame that the reel holds.</summary>
     internal ulong Oldest { get; private set; }

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 /// validity rule: sync fetches a frame that was turned away once another leader has built on it.</summary>
 sealed class FrameGate(ConsensusProfile profile)
 {
-    /// <summary>A third of the seats cannot fill <see cref="FrameJudge.FramesMax"/> with this many each.</summary>
+    /// <summary>A third of the seats cannot fill <see cref="FrameValidator.FramesMax"/> with this many each.</summary>
     public const int InValidationMax = 4;
 
     const int SlotsAheadMax = 8;

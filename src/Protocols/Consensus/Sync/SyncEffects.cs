@@ -39,10 +39,10 @@ sealed record ImportMasters(IReadOnlyList<MasterFrame> Frames, IReadOnlyList<boo
 /// <param name="IsForged">True if it is invalid; false if it could not be verified.</param>
 sealed record MastersRefused(ulong Number, bool IsForged);
 
-/// <summary>Validate this frame. Reply: <see cref="FrameJudged"/>.</summary>
+/// <summary>Validate this frame. Reply: <see cref="FrameValidated"/>.</summary>
 /// <param name="Source">The peer that sent it; null for this node's own.</param>
 /// <param name="IsSpared">Skip the VDF proof: the frame is old and was not sampled.</param>
-sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
+sealed record ValidateFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
 {
     /// <summary>The headers that came after it, unverified; see <see cref="WorkWitnesses"/>.</summary>
     internal IReadOnlyList<FrameHeader> Successors { get; init; } = [];
@@ -52,9 +52,9 @@ sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : S
 }
 
 /// <summary>Validate this peer's branch, which diverged before the oldest frame of the reel. Replies:
-/// <see cref="BranchJudging"/>, then <see cref="BranchJudged"/> or <see cref="BranchRefused"/>.</summary>
+/// <see cref="BranchJudging"/>, then <see cref="BranchValidated"/> or <see cref="BranchRefused"/>.</summary>
 /// <param name="Head">Number of the head that the peer reported.</param>
-sealed record JudgeBranch(PeerId Peer, ulong Head) : SyncEffect;
+sealed record ValidateBranch(PeerId Peer, ulong Head) : SyncEffect;
 
 /// <summary>Progress: a branch has been validated up to this frame.</summary>
 sealed record BranchJudging(PeerId Peer, ulong Number);
@@ -63,7 +63,7 @@ sealed record BranchJudging(PeerId Peer, ulong Number);
 /// <param name="Start">The snapshot to install for this branch; null if the branch is too short.</param>
 /// <param name="From">Number of a final frame that it shares with this node's branch.</param>
 /// <param name="Checkpoints">Selectors of its checkpoints after that frame.</param>
-sealed record BranchJudged(
+sealed record BranchValidated(
     PeerId Peer, FrameNode Head, ChainStart? Start, ulong From,
     IReadOnlyDictionary<ulong, Bytes32> Checkpoints)
 {

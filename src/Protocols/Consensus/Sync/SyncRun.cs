@@ -18,7 +18,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     /// <summary>During a long sync, a peer that answers more slowly is replaced if another has the frames.</summary>
     static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
-    readonly Queue<JudgeFrame> _toValidate = new();
+    readonly Queue<ValidateFrame> _toValidate = new();
     readonly Queue<FrameHeader> _toPreverify = new();
 
     /// <summary>Null once a helper has supplied frames of another branch.</summary>
@@ -249,7 +249,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             var isSpared = !drawn[i]
                 && SpotChecks.IsSettled(
                     frames[i].Header, target.HeadNumber, sync.Now + sync.CalendarOffset, sync.Profile, sync.ReelFrames);
-            _toValidate.Enqueue(new JudgeFrame(frames[i], helper ?? peer, isSpared));
+            _toValidate.Enqueue(new ValidateFrame(frames[i], helper ?? peer, isSpared));
             if (!isSpared)
                 _toPreverify.Enqueue(frames[i].Header);
         }
@@ -274,7 +274,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         });
     }
 
-    public void OnJudged(FrameJudged judged)
+    public void OnJudged(FrameValidated judged)
     {
         if (_step is not SyncStep.ValidatingFrame { Header: var header } || header.HeaderHash() != judged.HeaderHash)
             return;
@@ -330,7 +330,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         else
         {
             Await(new SyncStep.Branch());
-            sync.Emit(new JudgeBranch(peer, target.HeadNumber));
+            sync.Emit(new ValidateBranch(peer, target.HeadNumber));
         }
     }
 
@@ -389,7 +389,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         sync.Emit(sync.State);
     }
 
-    public void OnJudged(BranchJudged judged, Checkpoint final, Checkpoint justified)
+    public void OnJudged(BranchValidated judged, Checkpoint final, Checkpoint justified)
     {
         if (_step is not SyncStep.Branch branch || judged.Peer != peer)
             return;

@@ -35,7 +35,7 @@ abstract record SyncStep
         /// <summary>The last validated frame.</summary>
         public ulong Number { get; set; }
 
-        public BranchJudged? Judged { get; set; }
+        public BranchValidated? Judged { get; set; }
 
         /// <summary>The final checkpoint when validation ended.</summary>
         public Checkpoint Final { get; set; }

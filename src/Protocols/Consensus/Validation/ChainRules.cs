@@ -41,7 +41,7 @@ sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme?
 
     /// <summary>Frame 0.</summary>
     /// <param name="masters">Must contain pulse 0.</param>
-    public FrameNode First(MasterLine masters)
+    public FrameNode First(PulseWindow masters)
     {
         var state = genesis.FirstState();
         var header = genesis.FirstHeader(state);
@@ -54,7 +54,7 @@ sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme?
 
     /// <summary>Checks 3 to 7 of docs/reference/protocol.md, section 6: number, prover, time, difficulty,
     /// pulse.</summary>
-    public HeaderVerdict CheckHeader(FrameNode parent, FrameHeader header, MasterLine masters, Instant now)
+    public HeaderVerdict CheckHeader(FrameNode parent, FrameHeader header, PulseWindow masters, Instant now)
     {
         if (header.Filter != genesis.Filter)
             return new(FrameReject.WrongFilter);
@@ -65,10 +65,10 @@ sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme?
         if (header.TimestampMs < parent.Header.TimestampMs + opening)
             return new(FrameReject.TooEarly);
         var slot = TimeSpan.FromMilliseconds(Profile.SlotMilliseconds);
-        if (header.TimestampMs > (now + Profile.StampAheadMax).UnixMilliseconds)
+        if (header.TimestampMs > (now + Profile.TimestampAheadMax).UnixMilliseconds)
         {
             var stamp = Math.Min(header.TimestampMs, (now + HoldMax).UnixMilliseconds);
-            return new(FrameReject.None, Instant.FromUnixMilliseconds(stamp) - Profile.StampAheadMax);
+            return new(FrameReject.None, Instant.FromUnixMilliseconds(stamp) - Profile.TimestampAheadMax);
         }
         if (header.Difficulty != genesis.DifficultyBehind(parent.Header))
             return new(FrameReject.WrongDifficulty);
@@ -129,7 +129,7 @@ sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme?
 
     /// <summary>Builds the leader's next frame, without VDF output and signature.</summary>
     /// <param name="masters">The frame references the newest of these pulses.</param>
-    public Frame Draft(FrameNode parent, FrameBody body, Bytes32 prover, MasterLine masters, Instant now)
+    public Frame Draft(FrameNode parent, FrameBody body, Bytes32 prover, PulseWindow masters, Instant now)
     {
         var opening = OpeningMilliseconds(parent, prover);
         Invariant.Require(opening is not null, "only an Active member drafts a frame");

@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>The request that caused a change, as reported in bucket events.</summary>
 /// <param name="Kind">How a single-part object was created: Put, Post or Copy.</param>

@@ -1,11 +1,11 @@
-using QuilActors.Protocols.Files.Buckets;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>What becomes of an object that is replaced or deleted.</summary>
 enum Versioning
@@ -79,7 +79,7 @@ sealed class BucketRules
         Encryption = Read(Vocabulary.Encryption, DefaultEncryption.Parse);
         Events = Read(Vocabulary.Events, Notifications.Parse) ?? [];
         Triggers = Read(Vocabulary.AppTriggers, TriggerPrefixes.Parse) ?? TriggerPrefixes.None;
-        Relay = Read(Vocabulary.Relay, RelaySettings.Parse);
+        Relay = Read(Vocabulary.Relay, SpaceRelaySettings.Parse);
         AllEvents = [.. Events, .. Triggers.Prefixes.Select(Notification.ForApps)];
         // Object lock wins over a concurrent suspension of versioning on another node.
         Versioning = Lock is not null ? Versioning.Enabled : TextOf(Vocabulary.Versioning) switch
@@ -108,7 +108,7 @@ sealed class BucketRules
 
     internal TriggerPrefixes Triggers { get; }
 
-    internal RelaySettings? Relay { get; }
+    internal SpaceRelaySettings? Relay { get; }
 
     /// <summary>The stored texts, by their property.</summary>
     internal IReadOnlyDictionary<Bytes32, string> Settings { get; }
@@ -121,13 +121,14 @@ sealed class BucketRules
 
     /// <param name="own">The decision of the user's own policies.</param>
     /// <param name="access">The request.</param>
-    public bool Allows(Ruling own, AccessRequest access) => Decide(new Decision(own), access.ToRequest()).IsAllowed;
+    public bool Allows(PolicyDecision own, AccessRequest access)
+        => Decide(new Decision(own), access.ToRequest()).IsAllowed;
 
     internal Decision Decide(PolicyRequest request) => Decide(PolicyEngine.JudgeOwn(request), request);
 
     Decision Decide(Decision own, PolicyRequest request)
         => request.Requester.Principal is null && AccessBlock is { Restricts: true } && Policy is { IsPublic: true }
-            ? new Decision(Ruling.Deny, "the public access block of the bucket restricts its public policy")
+            ? new Decision(PolicyDecision.Deny, "the public access block of the bucket restricts its public policy")
             : BucketPolicy.Decide(Policy, own, request);
 
     /// <summary>Validates a setting and returns the text to store; null removes the setting.</summary>

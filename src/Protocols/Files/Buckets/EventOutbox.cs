@@ -1,8 +1,9 @@
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>The transactional outbox for bucket events. A node sends its own events immediately, and those of other
 /// nodes after a staggered delay, in case they are offline. Facts may come in any order and more than once.</summary>

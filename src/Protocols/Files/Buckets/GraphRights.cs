@@ -1,14 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Services.Access;
 
-namespace QuilActors.Protocols.Os.Access;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>A user's permissions on graphs. The user's own graph is readable unless a policy denies it; everything else
 /// needs an Allow.</summary>
-sealed class GraphRights(Signer user)
+sealed class GraphRights(AccessKeyOwner user)
 {
     public const string Read = GraphNames.Read, Write = GraphNames.Write;
 
@@ -28,7 +27,7 @@ sealed class GraphRights(Signer user)
     readonly bool _isPersonal = true;
 
     /// <summary>Narrows the user's permissions to one graph, which becomes the default graph.</summary>
-    internal GraphRights(Signer user, Term only) : this(user)
+    internal GraphRights(AccessKeyOwner user, Term only) : this(user)
         => (_isConfined, _isPersonal, Own, MayReadOthers, MayListSome) = (true, only.Equals(Own), only, false, false);
 
     /// <summary>The name that users have for the default graph of the network.</summary>
@@ -94,7 +93,7 @@ sealed class GraphRights(Signer user)
         var decision = PolicyEngine.JudgeOwn(
             new PolicyRequest(user.Requester, action, ArnFront + graph.Text, keys) { Alias = isOwn ? OwnArn : null });
         return isOwn && action.Equals(Read, StringComparison.OrdinalIgnoreCase)
-            ? decision.Combine(new(Ruling.Allow, "users may read their own graph")) : decision;
+            ? decision.Combine(new(PolicyDecision.Allow, "users may read their own graph")) : decision;
     }
 
     bool May(string action, Term graph) => Decide(action, graph).IsAllowed;

@@ -1,8 +1,8 @@
 using System.Xml.Linq;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>When something expires, and by which rule.</summary>
 sealed record Expiry(Instant At, string Rule);

@@ -1,8 +1,9 @@
 using System.Xml.Linq;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Buckets;
 
 /// <summary>Which events of which keys go to a queue or function.</summary>
 /// <param name="Queue">Its ARN.</param>

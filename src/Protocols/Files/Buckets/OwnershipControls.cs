@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Protocols.Files.Buckets;
 

@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Files.Buckets;
 

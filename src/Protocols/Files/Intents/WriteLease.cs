@@ -1,5 +1,5 @@
 using System.Globalization;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Intents;

@@ -1,8 +1,7 @@
-using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>The current state of an atom, as reported by its shard. The catalogue is built from these.</summary>
 /// <param name="Shard">Number of the shard.</param>

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Objects;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Encrypts the blocks of one attempt: key = HKDF-SHA256(object key, salt = attempt id,
 /// info "qa/os/block/v1"); AES-256-GCM with nonce = 4 zero bytes || u64be block number. What is stored is

@@ -3,7 +3,7 @@ using System.Globalization;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Fixed fields of osx:Bucket.</summary>
 sealed record BucketBody(string Name)

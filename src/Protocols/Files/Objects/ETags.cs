@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>MD5 values as objects carry them. MD5 is what clients of the protocol compare; nothing here relies on it
 /// being hard to forge.</summary>

@@ -1,7 +1,8 @@
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Makes the atoms of a file.</summary>
 static class FileAtoms

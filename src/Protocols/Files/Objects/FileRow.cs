@@ -1,8 +1,7 @@
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>A file of the catalogue: its address, shard and fixed fields.</summary>
 sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>The result of evaluating a precondition.</summary>
 enum ConditionVerdict

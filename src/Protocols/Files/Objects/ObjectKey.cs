@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Wraps the random key of an object under the cluster key: nonce 12 || ciphertext 32 || tag 16, AES-256-GCM,
 /// associated data "qa/os/key/v1" || file address, so a wrapped key does not open in another file. From level 9 on,

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files;

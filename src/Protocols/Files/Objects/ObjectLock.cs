@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>A bucket's object lock configuration, with the default retention for new versions.</summary>
 /// <param name="Mode">Null without such a default.</param>

@@ -1,4 +1,7 @@
-namespace QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>What names and metadata may look like. Sizes in bytes of UTF-8.</summary>
 static class ObjectRules

@@ -1,7 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Until when a version cannot be deleted.</summary>
 /// <param name="IsCompliance">Compliance mode, which nobody can bypass. Governance mode can be bypassed on request by a

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Xml;
 using System.Xml.Linq;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 
-namespace QuilActors.Protocols.Os.Buckets;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>Parses S3 configuration XML, ignoring namespaces. Invalid input throws a <see cref="Refusal"/> with S3's
 /// error code.</summary>

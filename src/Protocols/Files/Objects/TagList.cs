@@ -1,4 +1,6 @@
-namespace QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>The tags of an object or bucket: unique keys with values, stored as lines of key, tab and value.</summary>
 static class TagList

@@ -1,7 +1,8 @@
 using System.Globalization;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Versions;
+namespace QuilActors.Protocols.Files.Objects;
 
 /// <summary>The register that makes a File a version of its key. Each version is a separate atom, so concurrent writers
 /// cannot overwrite each other. An unmarked File that the name vertex points to is the oldest version,

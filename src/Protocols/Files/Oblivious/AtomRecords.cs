@@ -1,10 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Oblivious;
+namespace QuilActors.Protocols.Files.Oblivious;
 
 /// <summary>The record source for oblivious lookups: atoms keyed by the first 64 bits of their address, and each
 /// hyperedge's members as a list. Tables span all shards, since naming one would leak bits of the address's hash, and

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Oblivious;
+namespace QuilActors.Protocols.Files.Oblivious;
 
 /// <summary>An address or address prefix in hex, as command output shows it.</summary>
 sealed record AddressDigits

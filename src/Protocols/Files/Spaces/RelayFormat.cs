@@ -1,6 +1,5 @@
 using System.Globalization;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 

@@ -1,4 +1,5 @@
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Uploads;

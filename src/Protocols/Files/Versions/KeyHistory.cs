@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Versions;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Versions;

@@ -1,8 +1,9 @@
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Versions;
+namespace QuilActors.Protocols.Files.Versions;
 
 /// <summary>A requested change to an object key.</summary>
 abstract record NameChange(string Bucket, string Key)

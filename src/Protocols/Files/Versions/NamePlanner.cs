@@ -1,8 +1,10 @@
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Versions;
+namespace QuilActors.Protocols.Files.Versions;
 
 /// <summary>Turns one change of an object key into ops, following the bucket's configuration. The deciding op, any
 /// object lock and the events go to one shard, so they apply atomically.</summary>

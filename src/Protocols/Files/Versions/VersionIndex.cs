@@ -1,8 +1,6 @@
 using System.Text;
 using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Versions;

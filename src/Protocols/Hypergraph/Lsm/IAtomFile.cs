@@ -1,4 +1,4 @@
-namespace QuilActors.Protocols.Hypergraph.Shelves;
+namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>An immutable file of the LSM tree. It exists as long as this object is referenced, and any thread may read
 /// it.</summary>

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;

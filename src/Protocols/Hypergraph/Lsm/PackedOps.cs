@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The compact encoding of one atom's ops, without key, signatures and derived values. It is versioned by
-/// <see cref="Shelves.ShelfList"/>. An op is a header u8 (op code and flags), timestamp u64, author and
+/// <see cref="LsmManifest"/>. An op is a header u8 (op code and flags), timestamp u64, author and
 /// payload.</summary>
 static class PackedOps
 {

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Hypergraph.Changeover;
+using QuilActors.Protocols.Hypergraph.Resharding;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
@@ -7,13 +7,13 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// replica ends with the CRDT merge of both branches.</summary>
 /// <param name="Snapshot">Replaces the replica's own, with the peer's atoms.</param>
 /// <param name="Salvage">Follow it in the same journal write.</param>
-sealed record ForkMerge(ShardPast Snapshot, IReadOnlyList<Batch> Salvage)
+sealed record ForkMerge(ShardSnapshot Snapshot, IReadOnlyList<Batch> Salvage)
 {
     /// <param name="theirs">Where the peer's logs end.</param>
     /// <param name="atoms">The peer's atoms at that point.</param>
     /// <param name="compacted">How far the peer has compacted its logs.</param>
     /// <returns>Null if the peer is not ahead, or must itself catch up first.</returns>
-    public static ForkMerge? Plan(ShardReplica replica, ShardPast theirs, AtomMap atoms, VersionVector compacted,
+    public static ForkMerge? Plan(ShardReplica replica, ShardSnapshot theirs, AtomMap atoms, VersionVector compacted,
         IOpSigner signer, ISchemaRules rules, int blobsMax)
     {
         var (own, peer) = (new LogTips([.. replica.Ends]), new LogTips(theirs.Ends));
@@ -32,10 +32,10 @@ sealed record ForkMerge(ShardPast Snapshot, IReadOnlyList<Batch> Salvage)
             ops = ops.Concat(Missing(OpsOf(atoms), atoms, replica.State.Atoms, rules));
         var tip = adopted.FirstOrDefault(end => end.Author == signer.PublicKey, own.Of(signer.PublicKey));
         var salvage = new List<Batch>();
-        foreach (var part in Heritage.Parts(ops, rules, blobsMax))
+        foreach (var part in MigrationRules.Parts(ops, rules, blobsMax))
         {
             salvage.Add(Batch.Salvage(replica.Shard, tip, part,
-                part.Select(op => Heritage.BlobOf(op, rules)).OfType<BlobRef>(), signer));
+                part.Select(op => MigrationRules.BlobOf(op, rules)).OfType<BlobRef>(), signer));
             tip = tip with { Sequence = salvage[^1].Sequence, Hash = salvage[^1].Hash };
         }
         // The logs that stay keep their batches, which other replicas may still need.
@@ -50,5 +50,5 @@ sealed record ForkMerge(ShardPast Snapshot, IReadOnlyList<Batch> Salvage)
     // The blob of a removed atom may be deleted already, so the record that names it is left out.
     static IEnumerable<Op> Missing(IEnumerable<Op> ops, AtomMap source, AtomMap target, ISchemaRules rules)
         => ops.Where(op => (target.Find(op.Key) is not { } known || known.With(op) != known)
-            && (Heritage.BlobOf(op, rules) is null || source.Find(op.Key) is { IsAlive: true }));
+            && (MigrationRules.BlobOf(op, rules) is null || source.Find(op.Key) is { IsAlive: true }));
 }

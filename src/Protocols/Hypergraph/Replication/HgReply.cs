@@ -1,5 +1,5 @@
 using System.Buffers;
-using QuilActors.Protocols.Hypergraph.Changeover;
+using QuilActors.Protocols.Hypergraph.Resharding;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
@@ -41,8 +41,8 @@ abstract record HgReply
             8 => new EntryBehind(VersionVector.Read(ref reader)),
             9 => new HgRefused((HgRefusal)reader.U8(), reader.Text(ReplicationLimits.ReasonBytesMax)),
             10 => new ClaimReply(reader.Flag()),
-            11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
-            12 => new StageReply((ChangeoverStage)reader.U8(), reader.Flag()),
+            11 => new SnapshotPageReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
+            12 => new StageReply((ReshardingStage)reader.U8(), reader.Flag()),
             30 => BlobsReply.Read(ref reader, bytes),
             20 => ReplicaState.Read(ref reader),
             22 => new LogRange(VersionVector.Read(ref reader), VersionVector.Read(ref reader)),
@@ -51,7 +51,7 @@ abstract record HgReply
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }
-            or StageReply { Stage: < ChangeoverStage.Copying or > ChangeoverStage.Settled })
+            or StageReply { Stage: < ReshardingStage.Copying or > ReshardingStage.Settled })
             reader.Fail();
         reply = reader.Complete ? read : null;
         return reply is not null;
@@ -170,8 +170,8 @@ sealed record ClaimReply(bool IsHeld) : HgReply
 
 /// <summary>One page of a shard snapshot.</summary>
 /// <param name="Total">The number of ops sent so far on the last page; a larger number before.</param>
-/// <param name="Page">An encoded <see cref="ShardPast"/> with this page's ops.</param>
-sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
+/// <param name="Page">An encoded <see cref="ShardSnapshot"/> with this page's ops.</param>
+sealed record SnapshotPageReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -184,7 +184,7 @@ sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 /// <summary>A member's resharding progress.</summary>
 /// <param name="Stage">Its stage.</param>
 /// <param name="HasYours">Whether its new shards hold a batch that the requester wrote.</param>
-sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
+sealed record StageReply(ReshardingStage Stage, bool HasYours) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -215,7 +215,7 @@ enum HgRefusal : byte
     /// <summary>The blob's atom was removed, so a replica that copies the log does not need it.</summary>
     Removed = 11,
 
-    /// <summary>The batches were compacted: request a snapshot with <see cref="GetPast"/>.</summary>
+    /// <summary>The batches were compacted: request a snapshot with <see cref="GetSnapshotPage"/>.</summary>
     Past = 12,
 }
 

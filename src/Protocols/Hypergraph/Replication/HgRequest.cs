@@ -43,9 +43,9 @@ abstract record HgRequest
             5 => new PutBlob(reader.B32(), Pages.ReadBlob(ref reader, bytes)),
             6 => new ProposeEntry(reader.U32(), reader.Bytes(ReplicationLimits.EntryBytesMax).ToArray(),
                 VersionVector.Read(ref reader), reader.U64()),
-            7 => new ClaimAtom(reader.B32(), reader.U64()),
+            7 => new AcquireAtomLock(reader.B32(), reader.U64()),
             8 => new ReleaseAtom(reader.B32(), reader.U64()),
-            9 => new GetPast(reader.U32(), VersionVector.Read(ref reader), reader.U32()),
+            9 => new GetSnapshotPage(reader.U32(), VersionVector.Read(ref reader), reader.U32()),
             10 => new GetVersions(reader.U32()) is { Generation: > 0 } later ? later : null,
             11 => new GetStage(reader.U32()),
             30 => GetBlobs.Read(ref reader),
@@ -185,11 +185,11 @@ sealed record ProposeEntry(uint Shard, ReadOnlyMemory<byte> Entry, VersionVector
     }
 }
 
-/// <summary>Locks an atom for a conditional write; see <see cref="ClaimDesk"/>. Answer:
+/// <summary>Locks an atom for a conditional write; see <see cref="AtomLockTable"/>. Answer:
 /// <see cref="ClaimReply"/>.</summary>
 /// <param name="Atom">Its data address.</param>
 /// <param name="Ticket">Identifies the requester's write.</param>
-sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
+sealed record AcquireAtomLock(Bytes32 Atom, ulong Ticket) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {
@@ -210,11 +210,11 @@ sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
     }
 }
 
-/// <summary>Requests a page of a shard snapshot. Answer: <see cref="PastReply"/>.</summary>
+/// <summary>Requests a page of a shard snapshot. Answer: <see cref="SnapshotPageReply"/>.</summary>
 /// <param name="Shard">Number of the shard.</param>
 /// <param name="Cut">The snapshot's cut, normally that of a committed entry.</param>
 /// <param name="From">How many ops the requester has received.</param>
-sealed record GetPast(uint Shard, VersionVector Cut, uint From) : HgRequest
+sealed record GetSnapshotPage(uint Shard, VersionVector Cut, uint From) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
     {

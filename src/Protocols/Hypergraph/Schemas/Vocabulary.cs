@@ -1,8 +1,8 @@
 using System.Text;
-using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os;
+namespace QuilActors.Protocols.Hypergraph.Schemas;
 
 /// <summary>Types, properties, roles and addresses of files in the hypergraph. <c>os:</c> names are canonical,
 /// <c>osx:</c> ones are this project's.</summary>
@@ -83,10 +83,10 @@ static class Vocabulary
     /// <summary>Register of a bucket: a ServerSideEncryptionConfiguration of S3.</summary>
     public static readonly Bytes32 Encryption = Names.PropertyId(OsxPrefix + "encryption");
 
-    /// <summary>Register of a File: its <see cref="Versions.VersionMark"/>.</summary>
+    /// <summary>Register of a File: its <see cref="Files.Objects.VersionMark"/>.</summary>
     public static readonly Bytes32 Version = Names.PropertyId(OsxPrefix + "version");
 
-    /// <summary>Register of a File: its <see cref="Buckets.Retention"/>, overriding that of the upload.</summary>
+    /// <summary>Register of a File: its <see cref="Files.Objects.Retention"/>, overriding that of the upload.</summary>
     public static readonly Bytes32 Retention = Names.PropertyId(OsxPrefix + "retention");
 
     /// <summary>Register of a File: ON or OFF, overriding the value given at upload.</summary>

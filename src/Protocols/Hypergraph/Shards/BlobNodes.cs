@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using QuilActors.Protocols.Commitments;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph.Lsm;
 using QuilActors.Protocols.Wire;

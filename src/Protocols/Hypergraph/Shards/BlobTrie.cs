@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 

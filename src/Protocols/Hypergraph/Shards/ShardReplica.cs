@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Hypergraph.Changeover;
-using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Hypergraph.Resharding;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
@@ -104,16 +103,16 @@ sealed class ShardReplica
     /// members have long had those ops.</summary>
     /// <param name="past">The whole snapshot, or its last page.</param>
     /// <param name="atoms">The merged earlier pages. The replica takes ownership.</param>
-    public void Begin(ShardPast past, AtomMap? atoms = null)
+    public void Begin(ShardSnapshot past, AtomMap? atoms = null)
     {
-        Begin(past, atoms, isLate: Heritage.HasBase(Versions) && Heritage.IsOutlived(past.Versions));
+        Begin(past, atoms, isLate: MigrationRules.HasBase(Versions) && MigrationRules.IsOutlived(past.Versions));
         Compacted = Past;
     }
 
     /// <summary>Installs the snapshot of a <see cref="Replication.ForkMerge"/>, keeping carried batches.</summary>
-    internal void Merge(ShardPast past, AtomMap atoms) => Begin(past, atoms, isLate: false);
+    internal void Merge(ShardSnapshot past, AtomMap atoms) => Begin(past, atoms, isLate: false);
 
-    void Begin(ShardPast past, AtomMap? atoms, bool isLate)
+    void Begin(ShardSnapshot past, AtomMap? atoms, bool isLate)
     {
         var versions = past.Versions;
         var batches = _logs.SelectMany(log => log.Value.End > versions[log.Key]
@@ -154,7 +153,7 @@ sealed class ShardReplica
         var log = _logs.GetValueOrDefault(signer.PublicKey);
         Op[] news = [.. ops.Where(op => State.Find(op.Key) is not { } atom || atom.With(op) != atom)];
         return news.Length == 0 ? null : Batch.Sign(Shard, (log?.End ?? 0) + 1, log?.EndHash ?? Bytes32.Zero, news,
-            news.Select(op => Heritage.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
+            news.Select(op => MigrationRules.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
     }
 
     /// <summary>Validates a batch against its author's log. It must have passed <see cref="StaticChecks"/>.</summary>
@@ -302,22 +301,22 @@ sealed class ShardReplica
 
     /// <summary>A snapshot at a cut, entirely in memory.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
-    public ShardPast PastAt(VersionVector cut) => PagesAt(cut).Next(int.MaxValue);
+    public ShardSnapshot PastAt(VersionVector cut) => PagesAt(cut).Next(int.MaxValue);
 
     /// <summary>A snapshot at a cut in pages, for transfer to another replica.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
-    public PastPages PagesAt(VersionVector cut)
+    public SnapshotPages PagesAt(VersionVector cut)
     {
         var atoms = At(cut).Atoms;
-        return new PastPages(EndsAt(cut), atoms);
+        return new SnapshotPages(EndsAt(cut), atoms);
     }
 
     /// <summary>Prepares an LSM flush of everything that is in memory.</summary>
-    public Shelving Shelve() => new(EndsAt(Versions), State.Atoms,
+    public LsmFlush Shelve() => new(EndsAt(Versions), State.Atoms,
         _logs.Values.SelectMany(static log => log.Batches).Where(static batch => batch.IsInMemory), _rules);
 
     /// <summary>Installs the result of a flush and frees its memory. Earlier cuts keep theirs while in use.</summary>
-    public void Adopt(Shelving written)
+    public void Adopt(LsmFlush written)
     {
         // A snapshot was installed during the flush.
         if (written.Before.Words != State.Atoms.Words)
@@ -430,7 +429,7 @@ sealed class ShardReplica
             ops[key].Aggregate(start.Atoms.Find(key), static (known, op) => known?.With(op) ?? AtomHistory.Of(op))));
     }
 
-    ShardPast EndsAt(VersionVector cut)
+    ShardSnapshot EndsAt(VersionVector cut)
         => new([.. cut.Entries.Select(entry => new LogEnd(entry.Author, entry.Sequence,
             _logs[entry.Author].HashOf(entry.Sequence)))], Clock.Last, Begun ?? default, OpSequence.Of([]));
 

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Access;
 
@@ -61,7 +59,7 @@ sealed class AccessQuestion
     public JsonObject Describe(Decision decision) => new JsonObject
     {
         ["Decision"] = decision.IsAllowed ? "allowed"
-            : decision.Ruling == Ruling.Deny ? "explicitDeny" : "implicitDeny",
+            : decision.Result == PolicyDecision.Deny ? "explicitDeny" : "implicitDeny",
         ["Reason"] = decision.Reason,
         [nameof(Action)] = Action,
         [nameof(Resource)] = Resource,

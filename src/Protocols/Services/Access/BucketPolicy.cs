@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Hypergraph.Schemas;
 
-namespace QuilActors.Protocols.Os.Access;
+namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>A request as the policy of a bucket sees it.</summary>
 /// <param name="User">The signer: a user or <see cref="Call.Root"/>; null if anonymous.</param>
@@ -68,7 +67,7 @@ sealed class BucketPolicy
     /// <param name="policy">The bucket policy, if any.</param>
     /// <param name="own">The decision of the user's own policies.</param>
     /// <param name="access">The request.</param>
-    public static bool Allows(BucketPolicy? policy, Ruling own, AccessRequest access)
+    public static bool Allows(BucketPolicy? policy, PolicyDecision own, AccessRequest access)
         => Decide(policy, new Decision(own), access.ToRequest()).IsAllowed;
 
     /// <summary>Whether a Deny could apply to some request of this user.</summary>
@@ -76,7 +75,7 @@ sealed class BucketPolicy
     {
         var requester = new Requester(new Principal(user, "", 0), "", null);
         var keys = new RequestKeys(key => key == "aws:username" ? null : RequestKeys.Unknown);
-        return Rules.Judge(new PolicyRequest(requester, action, resource, keys)).Ruling == Ruling.Deny;
+        return Rules.Judge(new PolicyRequest(requester, action, resource, keys)).Result == PolicyDecision.Deny;
     }
 
     /// <summary>A network is one account, and principals are matched by name alone.</summary>
@@ -93,8 +92,8 @@ sealed class BucketPolicy
         if (request.Action is "s3:GetBucketPolicy" or "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy"
             && requester.Principal is null or { IsRoot: true })
         {
-            return requester.IsRoot ? new(Ruling.Allow, "the root key can always manage a bucket policy")
-                : new(Ruling.Deny, "an anonymous caller can never manage a bucket policy");
+            return requester.IsRoot ? new(PolicyDecision.Allow, "the root key can always manage a bucket policy")
+                : new(PolicyDecision.Deny, "an anonymous caller can never manage a bucket policy");
         }
         return PolicyEngine.Combine(requester.IsRoot ? PolicyEngine.ForRoot : own, request, policy?.Rules);
     }

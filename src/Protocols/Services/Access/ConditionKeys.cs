@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>Evaluates statements for a whole set of resources, written as an ARN with stars, before a user passes a

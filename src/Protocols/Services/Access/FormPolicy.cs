@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Access;
+namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>An S3 POST policy: a signed document with an expiry and conditions on the form's fields. A field that it
 /// does not name is refused.</summary>

@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>Asks the policy engine about the actions of a transaction.</summary>
@@ -24,7 +21,7 @@ static class Permissions
         ResourcePolicy? policy = null)
         => tx.RequesterOf(user) is { Principal: not null } requester
             ? Evaluate(tx, new PolicyRequest(requester, action, resource, keys), policy)
-            : new Decision(Ruling.Deny, $"there is no {Principal.Describe(user)}");
+            : new Decision(PolicyDecision.Deny, $"there is no {Principal.Describe(user)}");
 
     /// <param name="service">A service principal, like <c>s3.amazonaws.com</c>.</param>
     /// <param name="sourceArn">The resource for which it acts.</param>
@@ -61,7 +58,7 @@ static class Permissions
     public static void RequireNotDenied(
         this TableTransaction tx, string action, string resource, RequestKeys? keys = null)
     {
-        if (tx.Decide(tx.User, action, resource, keys) is { Ruling: Ruling.Deny } decision)
+        if (tx.Decide(tx.User, action, resource, keys) is { Result: PolicyDecision.Deny } decision)
             throw Denied(tx, action, resource, decision);
     }
 

@@ -1,8 +1,4 @@
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services;
-using QuilActors.Protocols.Services.Access;
-
-namespace QuilActors.Protocols.Os.Access;
+namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>The policy of a user, group or role. A Deny wins over an Allow, and the default is to deny. A document
 /// with an unsupported element is rejected, since ignoring a Condition would allow too much.</summary>
@@ -31,14 +27,14 @@ sealed class Policy
     }
 
     public static bool Allow(IEnumerable<Policy> policies, string action, string resource)
-        => Judge(policies, action, resource) == Ruling.Allow;
+        => Judge(policies, action, resource) == PolicyDecision.Allow;
 
     /// <summary>Decides without knowing the request: an Allow that depends on a condition or variable does not apply,
     /// and such a Deny does.</summary>
-    public static Ruling Judge(IEnumerable<Policy> policies, string action, string resource)
+    public static PolicyDecision Judge(IEnumerable<Policy> policies, string action, string resource)
     {
         var request = new PolicyRequest(new Requester(null, "", null), action, resource, new(_ => RequestKeys.Unknown));
-        return PolicyEngine.Judge(policies.SelectMany(policy => policy._statements), "", request).Ruling;
+        return PolicyEngine.Judge(policies.SelectMany(policy => policy._statements), "", request).Result;
     }
 
     /// <summary>Whether it allows an action on anything.</summary>

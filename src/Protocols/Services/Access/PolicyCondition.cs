@@ -1,8 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Net;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Access;
 

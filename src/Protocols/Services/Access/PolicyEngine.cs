@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>A request as statements see it.</summary>
@@ -33,21 +31,21 @@ sealed record PolicyRequest(Requester Requester, string Action, string Resource,
 
 /// <summary>A ruling and its cause.</summary>
 /// <param name="Source">The policy that has the statement. Without a statement, the rule that decided.</param>
-readonly record struct Decision(Ruling Ruling, string? Source = null, Statement? Statement = null)
+readonly record struct Decision(PolicyDecision Result, string? Source = null, Statement? Statement = null)
 {
-    public bool IsAllowed => Ruling == Ruling.Allow;
+    public bool IsAllowed => Result == PolicyDecision.Allow;
 
     public string Reason => Statement is null ? Source ?? "no statement allows it"
         : $"{Statement.Name} of {Source} {(IsAllowed ? "allows" : "denies")} it";
 
     /// <summary>A Deny wins over an Allow. Of equal rulings, this one is kept.</summary>
-    public Decision Combine(Decision other) => other.Ruling > Ruling ? other : this;
+    public Decision Combine(Decision other) => other.Result > Result ? other : this;
 }
 
 /// <summary>Evaluates policies for every service, by the rules that AWS has within one account.</summary>
 static class PolicyEngine
 {
-    public static Decision ForRoot => new(Ruling.Allow, "the root key needs no Allow");
+    public static Decision ForRoot => new(PolicyDecision.Allow, "the root key needs no Allow");
 
     public static Decision Decide(PolicyRequest request, ResourcePolicy? policy)
         => Combine(JudgeOwn(request), request, policy);
@@ -61,7 +59,8 @@ static class PolicyEngine
         for (var i = 0; i < principal.Policies.Count; i++)
             decision = decision.Combine(Judge(principal.Policies[i].Statements, principal.Held[i].Source, request));
         return request.Requester.AsExecutionRole is { } role
-            && JudgeOwn(request with { Requester = role }) is { Ruling: Ruling.Deny } denied ? denied : decision;
+            && JudgeOwn(request with { Requester = role }) is { Result: PolicyDecision.Deny } denied
+            ? denied : decision;
     }
 
     /// <summary>Adds the policy of the resource to the decision of the principal's own policies.</summary>
@@ -70,7 +69,8 @@ static class PolicyEngine
         if (policy is null)
             return own;
         if (own.IsAllowed && policy.Scope.MustAllowAccount && !policy.AllowsAccount(request))
-            own = new(Ruling.Silent, $"{policy.Scope.Name} allows it neither to this principal nor to the account");
+            own = new(
+                PolicyDecision.Silent, $"{policy.Scope.Name} allows it neither to this principal nor to the account");
         return own.Combine(policy.Judge(request));
     }
 
@@ -80,8 +80,8 @@ static class PolicyEngine
         Decision decision = default;
         foreach (var statement in statements)
         {
-            if (statement.Ruling > decision.Ruling && statement.Applies(request))
-                decision = new(statement.Ruling, source, statement);
+            if (statement.Result > decision.Result && statement.Applies(request))
+                decision = new(statement.Result, source, statement);
         }
         return decision;
     }

@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>What distinguishes one kind of resource policy from the others.</summary>

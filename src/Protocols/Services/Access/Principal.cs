@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>One of the policies of a principal.</summary>

@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>The Principal or NotPrincipal element of a statement. Names of users and roles ignore case.</summary>

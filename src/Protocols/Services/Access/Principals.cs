@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 
@@ -26,11 +24,11 @@ static class Principals
             : Roles.Table.FindByArn(tx, name) is { } role ? Of(tx, role, null) : null;
     }
 
-    /// <summary>The answer to <see cref="Signer.Question"/>; empty for a key that is not in force.</summary>
+    /// <summary>The answer to <see cref="AccessKeyOwner.Question"/>; empty for a key that is not in force.</summary>
     public static JsonObject FindSigner(TableTransaction tx, string keyId)
         => TemporaryKeys.IsId(keyId) ? TemporaryKeys.FindSigner(tx, keyId)
             : Users.FindKey(tx, keyId) is { Status: Users.Active } key && Find(tx, key.User) is { } user
-                ? Signer.Write(user, key.Secret) : [];
+                ? AccessKeyOwner.Write(user, key.Secret) : [];
 
     public static Principal Of(TableTransaction tx, RoleRow role, string? session) => new(
         session is null ? Principal.NameOfRole(role.Name) : Principal.NameOfSession(role.Name, session),

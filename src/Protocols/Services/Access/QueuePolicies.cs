@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 
@@ -89,7 +87,8 @@ static class QueuePolicies
 
     static void RequireBucketNotDenied(TableTransaction tx, string queueArn, string bucketArn)
     {
-        if (tx.DecideForService("s3.amazonaws.com", bucketArn, "sqs:SendMessage", queueArn).Ruling == Ruling.Deny)
+        if (tx.DecideForService("s3.amazonaws.com", bucketArn, "sqs:SendMessage", queueArn).Result
+            == PolicyDecision.Deny)
             throw new Refusal(Refusal.Denied, $"the policy of {queueArn} denies the events of {bucketArn}");
     }
 

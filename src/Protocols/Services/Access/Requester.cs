@@ -1,6 +1,4 @@
 using System.Globalization;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 

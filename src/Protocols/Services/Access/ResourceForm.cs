@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>The shape of the ARNs of one kind of resource.</summary>

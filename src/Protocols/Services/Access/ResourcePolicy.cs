@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 
@@ -70,7 +68,7 @@ sealed record ResourcePolicy(PolicyScope Scope, IReadOnlyList<Statement> Stateme
     public IEnumerable<Statement> StatementsFor(Requester requester)
         => Statements.Where(statement => statement.Principals!.Covers(requester, Version));
 
-    public Decision Judge(PolicyRequest request) => Fault is not null ? new Decision(Ruling.Deny, Fault)
+    public Decision Judge(PolicyRequest request) => Fault is not null ? new Decision(PolicyDecision.Deny, Fault)
         : PolicyEngine.Judge(StatementsFor(request.Requester), Scope.Name, request);
 
     /// <summary>Whether it leaves this request to the policies of the principal.</summary>

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>Stores roles, and lets services act under them.</summary>

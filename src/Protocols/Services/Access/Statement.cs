@@ -1,11 +1,9 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services.Access;
 
-namespace QuilActors.Protocols.Os.Access;
+namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>A policy decision; Silent means that no statement applies. When combined, the highest value wins.</summary>
-enum Ruling
+enum PolicyDecision
 {
     Silent,
     Allow,
@@ -35,7 +33,7 @@ sealed record Statement(
             .Select(ConditionKeys.StemOf),
     ];
 
-    public Ruling Ruling => Allows ? Ruling.Allow : Ruling.Deny;
+    public PolicyDecision Result => Allows ? PolicyDecision.Allow : PolicyDecision.Deny;
 
     public string Name => $"{JsonNode.Parse(Element.ToString())!["Sid"]}" is { Length: > 0 } sid
         ? $"statement {Number} ({sid})" : $"statement {Number}";

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Text;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Services.Access;

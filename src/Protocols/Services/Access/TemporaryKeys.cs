@@ -2,8 +2,6 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Services.Access;
@@ -44,9 +42,9 @@ static class TemporaryKeys
         if (TemporaryKeyId.Decode(tx.Account, id) is not { } key || Roles.Table.Find(tx, key.Role) is not { } role
             || key.Expires <= tx.Now || IsReplaced(tx, key.RootKey ?? role.RootKey ?? 0))
             return [];
-        var signer = Signer.Write(Principals.Of(tx, role, key.Session), Derive(role, "secret", id),
+        var signer = AccessKeyOwner.Write(Principals.Of(tx, role, key.Session), Derive(role, "secret", id),
             Derive(role, "token", id), key.Expires - tx.Now);
-        (signer[nameof(Signer.Issued)], signer[nameof(Signer.RootKey)]) = (key.Issued, key.RootKey);
+        (signer[nameof(AccessKeyOwner.Issued)], signer[nameof(AccessKeyOwner.RootKey)]) = (key.Issued, key.RootKey);
         return signer.Tidy();
     }
 

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>Stores users and their access keys. Where a method takes the name of a caller, that may also be a session

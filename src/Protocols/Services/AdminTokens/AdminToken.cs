@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
 

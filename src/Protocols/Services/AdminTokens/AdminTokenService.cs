@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
 

@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
 

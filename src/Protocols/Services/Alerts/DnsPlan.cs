@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Alerts;
 
 /// <summary>What the operator has set with <c>quil dns enable</c>.</summary>

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Backups;
 
 /// <summary>Builds the calls of <see cref="BackupService"/>, which only nodes can reach. All but <see cref="Stop"/>

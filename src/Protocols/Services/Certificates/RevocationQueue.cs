@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Certificates;
 
 /// <summary>A stolen key that the CA still accepts. Times are milliseconds since 1970.</summary>

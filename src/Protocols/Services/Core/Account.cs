@@ -7,7 +7,7 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>The single AWS-style account of a network, with the service keys derived from the cluster key.</summary>
 sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)

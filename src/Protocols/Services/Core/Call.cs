@@ -2,11 +2,10 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>A request for one operation of a service.</summary>
 /// <param name="Service">The service name, as in a SigV4 credential scope.</param>

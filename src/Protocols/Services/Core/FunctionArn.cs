@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services;
 
 /// <summary>A Lambda function as the target of a schedule or bucket event.</summary>

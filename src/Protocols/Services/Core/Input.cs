@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Unicode;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>A validating reader for a request's JSON object. An invalid field throws a <see cref="Refusal"/> that names
 /// it. Numbers and booleans may be strings, as in form-encoded requests.</summary>

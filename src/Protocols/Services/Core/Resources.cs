@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Raft;
 
-namespace QuilActors.Protocols.Os.Services;
+namespace QuilActors.Protocols.Services;
 
 /// <summary>Mirrors queues, keys and other resources into the hypergraph: a vertex's body is the name, and one register
 /// holds the non-secret attributes as JSON. The service table is the source of truth. A transaction records its change

@@ -2,11 +2,9 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services;
 

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Services;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services;
 

@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
@@ -113,7 +111,7 @@ sealed class HostFeed(TableTransaction tx, HostRow host)
                 Pool = host.Pool,
                 Domains = domains,
             }),
-        ["User"] = Signer.Write(new Principal(AppNames.User(app.Name), "", 0), ""),
+        ["User"] = AccessKeyOwner.Write(new Principal(AppNames.User(app.Name), "", 0), ""),
     };
 
     /// <summary>A copy may be the last intact one until the app runs elsewhere, on a history without damage.</summary>

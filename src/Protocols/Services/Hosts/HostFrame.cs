@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Hosts;

@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;

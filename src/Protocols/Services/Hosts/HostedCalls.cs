@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Services.Hosts;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Protocols.Wire;

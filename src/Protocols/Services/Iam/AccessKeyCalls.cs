@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Services.Access;
 
@@ -48,7 +46,7 @@ sealed class AccessKeyCalls(IamCall call)
         if (user.Keys.Length >= KeysMax)
             throw new Refusal(Refusal.OverLimit, $"a user may have at most {KeysMax} access keys; delete one first");
         var key = new AccessKeyRow(
-            Signer.NewId(Tx), user.Name, Base32.Encode(Tx.RandomBytes(25)), Users.Active, Tx.Now);
+            AccessKeyOwner.NewId(Tx), user.Name, Base32.Encode(Tx.RandomBytes(25)), Users.Active, Tx.Now);
         if (Users.FindKey(Tx, key.Id) is not null)
             return Create(user);
         Users.SaveKey(Tx, key);

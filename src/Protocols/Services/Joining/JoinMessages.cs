@@ -1,7 +1,5 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Keys;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Keys;
 

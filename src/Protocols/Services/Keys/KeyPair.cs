@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
 using QuilActors.Crypto.Sodium;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services.Keys;
+using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Keys;
+namespace QuilActors.Protocols.Services.Keys;
 
 /// <summary>An asymmetric key, parsed from PKCS #8. The platform's library does the work, with its own
 /// randomness.</summary>
@@ -105,7 +103,7 @@ sealed class KeyPair : IDisposable
 
 /// <summary>An LRU cache of parsed key pairs, since parsing takes longer than signing. One thread uses a pair at a
 /// time. Lookup is by key material, so every use must first be authorised by the service table.</summary>
-sealed class KeyShelf
+sealed class KeyPairCache
 {
     const int PairsMax = 64;
 

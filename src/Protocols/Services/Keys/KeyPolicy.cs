@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Keys;
@@ -44,7 +42,8 @@ sealed class KeyPolicy(TableTransaction tx, KeyRow key)
         var policy = ResourcePolicy.InRow(tx, Row, () => PolicyScope.Key(Arn));
         var own = new RequestKeys(name => ValuesOf(name, action, context));
         var decision = tx.Decide(tx.User, "kms:" + action, Arn, keys?.Or(own) ?? own, policy);
-        return decision.Ruling == Ruling.Silent && isGranted() ? new(Ruling.Allow, "a grant allows it") : decision;
+        return decision.Result == PolicyDecision.Silent && isGranted() ? new(PolicyDecision.Allow, "a grant allows it")
+            : decision;
     }
 
     /// <summary>Whether policies allow the action in every request of the user.</summary>

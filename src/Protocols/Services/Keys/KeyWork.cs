@@ -1,12 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using QuilActors.Crypto.Hashing;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Services.Keys;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Keys;
+namespace QuilActors.Protocols.Services.Keys;
 
 /// <summary>One version of a key, for one operation.</summary>
 sealed record KeyMaterial(string Id, KeySpec Spec, string Usage, long Version, byte[] Material);
@@ -14,7 +12,7 @@ sealed record KeyMaterial(string Id, KeySpec Spec, string Usage, long Version, b
 /// <summary>Runs a KMS operation on the node that received it. The service table authorises it and supplies the key
 /// material. The cryptography runs here, so it does not delay the leader and no plaintext is sent between
 /// nodes.</summary>
-sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf shelf, Entropy entropy)
+sealed class KeyWork(Call call, AccessKeyOwner signer, Account account, KeyPairCache shelf, Entropy entropy)
 {
     public const int InputBytesMax = 256 << 10;
 

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Leases;
 
 /// <summary>A lease grant with a fencing token. Its duration runs on the leader's monotonic clock and restarts under a

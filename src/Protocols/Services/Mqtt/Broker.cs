@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;

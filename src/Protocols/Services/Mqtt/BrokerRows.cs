@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Mqtt;
-
 namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>The keys of the broker's rows. Numbers are those of <see cref="Broker.Next"/>, and never used again.

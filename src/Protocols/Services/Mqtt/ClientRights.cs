@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;
@@ -29,13 +26,14 @@ sealed class ClientRights(Account account, Requester requester, string clientId)
     public static Decision Decide(Requester who, string action, string arn, RequestKeys keys)
     {
         var decision = who.Decide(action, arn, keys);
-        if (decision.Ruling == Ruling.Deny)
+        if (decision.Result == PolicyDecision.Deny)
             return decision;
         if (action.Equals(RetainPublish, StringComparison.OrdinalIgnoreCase))
             return who.Decide(Publish, arn, keys);
         return action.Equals(Subscribe, StringComparison.OrdinalIgnoreCase)
             && arn.Split('/', 2) is [var kind, var text] && Topics.Split(text) is (not null, var filter)
-            && who.Decide(action, $"{kind}/{filter}", keys) is { Ruling: Ruling.Deny } denied ? denied : decision;
+            && who.Decide(action, $"{kind}/{filter}", keys) is { Result: PolicyDecision.Deny } denied
+            ? denied : decision;
     }
 
     public bool MayReceive(string topic) => Allows(Receive, "topic/", topic);

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Text.Json;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Mqtt;

@@ -2,8 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;
@@ -68,7 +66,7 @@ sealed class Connection
 
     IAuditedLine? Audit => _line as IAuditedLine;
 
-    RequestContext? OriginOf(Signer? signer) => (_line as IHasOrigin)?.Origin?.IssuedAt(signer?.Issued);
+    RequestContext? OriginOf(AccessKeyOwner? signer) => (_line as IHasOrigin)?.Origin?.IssuedAt(signer?.Issued);
 
     bool WaitsForTable => _stage is Stage.Authenticating or Stage.AwaitingSession || _orders >= OrdersMax
         || _orderBytes >= OrderBytesMax || _hub.IsCrowded;
@@ -101,7 +99,7 @@ sealed class Connection
     }
 
     /// <param name="signer">Null: the key is revoked.</param>
-    public void OnRights(Signer? signer)
+    public void OnRights(AccessKeyOwner? signer)
     {
         _rights = RightsOf(signer);
         if (!_rights.MayConnect)
@@ -151,7 +149,7 @@ sealed class Connection
         _line.Close();
     }
 
-    ClientRights RightsOf(Signer? signer) => new(_hub.Account,
+    ClientRights RightsOf(AccessKeyOwner? signer) => new(_hub.Account,
         new Requester(signer?.Principal, _hub.Account.Number, OriginOf(signer))
         {
             Clock = () => _hub.Now?.UnixMilliseconds,
@@ -230,11 +228,11 @@ sealed class Connection
         else if (!string.IsNullOrEmpty(connect.AuthenticationMethod))
             End(Reason.BadMethod);
         else if (_line.IsAdmin)
-            OpenSession(connect, Signer.Root(""));
+            OpenSession(connect, AccessKeyOwner.Root(""));
         else if (_hub.RootSecret(connect.Username ?? "") is { } secret)
         {
             _rootKeyId = connect.Username;
-            Check(connect, Signer.Root(secret));
+            Check(connect, AccessKeyOwner.Root(secret));
         }
         else
         {
@@ -243,7 +241,7 @@ sealed class Connection
         }
     }
 
-    void Check(MqttConnectPacket connect, Signer? signer)
+    void Check(MqttConnectPacket connect, AccessKeyOwner? signer)
     {
         if (signer is null
             || !CryptographicOperations.FixedTimeEquals(connect.Password, Encoding.UTF8.GetBytes(signer.Secret)))
@@ -255,7 +253,7 @@ sealed class Connection
             OpenSession(connect, signer);
     }
 
-    void OpenSession(MqttConnectPacket connect, Signer signer)
+    void OpenSession(MqttConnectPacket connect, AccessKeyOwner signer)
     {
         var will = Packets.WillOf(connect, _codec.Scan.WillProperties.Has(MqttPropertyId.CorrelationData));
         var isNamed = connect.ClientId.Length > 0;

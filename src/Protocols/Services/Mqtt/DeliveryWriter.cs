@@ -1,6 +1,5 @@
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 

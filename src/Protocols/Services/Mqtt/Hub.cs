@@ -1,12 +1,8 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
-using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Os.Mqtt;
+namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>The outputs of a <see cref="Hub"/>.</summary>
 interface IHubOutput
@@ -155,9 +151,9 @@ sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entr
 
     /// <param name="found">Gets null for an unknown or inactive key.</param>
     /// <param name="failed">Called if the lookup failed.</param>
-    internal void FindSigner(string keyId, Action<Signer?> found, Action failed)
+    internal void FindSigner(string keyId, Action<AccessKeyOwner?> found, Action failed)
     {
-        if (AppKeyId.IsSuperseded(account, keyId) || Signer.Question(account, keyId) is not { } question)
+        if (AppKeyId.IsSuperseded(account, keyId) || AccessKeyOwner.Question(account, keyId) is not { } question)
         {
             found(null);
             return;
@@ -167,7 +163,7 @@ sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entr
             if (answer.IsRefusal)
                 failed();
             else
-                found(Signer.Of(answer));
+                found(AccessKeyOwner.Of(answer));
         });
     }
 

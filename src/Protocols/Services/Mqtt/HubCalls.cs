@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;

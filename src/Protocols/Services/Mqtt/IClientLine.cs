@@ -1,4 +1,4 @@
-namespace QuilActors.Protocols.Os.Mqtt;
+namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>A client's transport connection, as the hub uses it. No member blocks or throws.</summary>
 interface IClientLine

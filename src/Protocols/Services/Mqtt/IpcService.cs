@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Queues;
 

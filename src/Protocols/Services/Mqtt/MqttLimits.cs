@@ -1,4 +1,4 @@
-namespace QuilActors.Protocols.Os.Mqtt;
+namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>MQTT limits and timeouts; see docs/guides/services/mqtt.md.</summary>
 static class MqttLimits

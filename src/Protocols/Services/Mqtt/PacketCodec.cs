@@ -3,9 +3,8 @@ using MQTTnet.Adapter;
 using MQTTnet.Exceptions;
 using MQTTnet.Formatter;
 using MQTTnet.Packets;
-using QuilActors.Protocols.Services.Mqtt;
 
-namespace QuilActors.Protocols.Os.Mqtt;
+namespace QuilActors.Protocols.Services.Mqtt;
 
 enum PacketFault
 {

@@ -1,6 +1,5 @@
 using System.Text.Unicode;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Mqtt;

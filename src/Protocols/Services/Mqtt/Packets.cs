@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 

@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Mqtt;

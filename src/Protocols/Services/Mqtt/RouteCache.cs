@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Mqtt;
-
 namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>Finds the subscriptions that match a topic, and remembers them for one transaction.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 

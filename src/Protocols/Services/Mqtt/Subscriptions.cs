@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Mqtt;
-
 namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>Stores each subscription under its session and in a filter index for routing. A shared subscription group

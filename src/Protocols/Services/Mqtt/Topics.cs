@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace QuilActors.Protocols.Os.Mqtt;
+namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>Names of topics, and filters with <c>+</c> and <c>#</c>.</summary>
 static class Topics

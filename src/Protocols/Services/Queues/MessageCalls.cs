@@ -2,8 +2,6 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Queues;

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Queues;
 
 /// <summary>The messages of one queue. Each step takes logarithmic time, however many wait or are blocked.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Queues;

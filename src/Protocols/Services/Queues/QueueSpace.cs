@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Queues;
 
 /// <summary>Enforces the <see cref="QueueQuotas"/> of one queue and of all queues. A limit refuses the first message

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Security;
 using Cronos;
-using QuilActors.Protocols.Os.Services;
 
-namespace QuilActors.Protocols.Os.Schedules;
+namespace QuilActors.Protocols.Services.Schedules;
 
 /// <summary>A parsed schedule expression: <c>at(...)</c>, <c>rate(...)</c>, <c>cron(...)</c> with six fields, or five
 /// crontab fields. A time skipped by daylight saving fires at the transition; a repeated time fires on its first

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 

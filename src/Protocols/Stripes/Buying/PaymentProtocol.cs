@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 

@@ -1,7 +1,6 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 

@@ -1,8 +1,10 @@
 using QuilActors.Protocols.Audit;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Stripes;

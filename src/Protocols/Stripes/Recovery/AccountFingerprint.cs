@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;

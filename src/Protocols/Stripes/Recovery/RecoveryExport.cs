@@ -1,7 +1,7 @@
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Table;
-using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Hypergraph.Schemas;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 

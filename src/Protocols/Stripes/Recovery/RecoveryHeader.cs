@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 

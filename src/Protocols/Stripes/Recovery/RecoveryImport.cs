@@ -1,8 +1,7 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Hypergraph.Resharding;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -73,7 +72,7 @@ sealed class RecoveryImport(RecoveryHeader header, Account account, IOpSigner me
         var end = _ends.GetValueOrDefault(shard);
         var ops = bodies.ConvertAll(body => Op.Cover(body, _clock.Next(now), member.PublicKey));
         var batch = Batch.Sign(new ShardName(_placement.App, shard), end.Sequence + 1, end.Hash, ops,
-            ops.Select(static op => Heritage.BlobOf(op, AccountAtoms.Rules)).OfType<BlobRef>(), member);
+            ops.Select(static op => MigrationRules.BlobOf(op, AccountAtoms.Rules)).OfType<BlobRef>(), member);
         _ends[shard] = new LogEnd(member.PublicKey, batch.Sequence, batch.Hash);
         return batch;
     }

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
 

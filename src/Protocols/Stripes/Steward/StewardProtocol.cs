@@ -1,6 +1,5 @@
 using System.Text.Json;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 

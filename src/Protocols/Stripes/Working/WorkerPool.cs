@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

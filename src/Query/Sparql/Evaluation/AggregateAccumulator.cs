@@ -1,8 +1,9 @@
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Requests;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>The accumulator of one aggregate in one group.</summary>
 sealed class AggregateAccumulator(Aggregate aggregate, MemoryReservation memory)

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>SPARQL functions over the hyperedges of the active graph.</summary>
 static class EdgeFunctions

@@ -1,8 +1,8 @@
 using System.Collections.ObjectModel;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>The lazily evaluated arguments of a call for one row; null is an error.</summary>
 readonly record struct Arguments(IReadOnlyList<Expression> All, Term?[] Row, Scope Scope)

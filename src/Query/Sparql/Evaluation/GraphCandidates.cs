@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Selects the graphs that a GRAPH pattern visits for a row. There may be millions, and few of them mention a
 /// given node.</summary>

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>The build side of a hash join: materialised rows, indexed by column on demand.</summary>
 sealed class HashJoinTable

@@ -1,6 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Indexing;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Answers COUNT and DISTINCT over one triple pattern inside the index, without a row for each statement. The
 /// key is the predicate or, if that is constant, the object.</summary>

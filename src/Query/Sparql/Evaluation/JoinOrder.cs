@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Indexing;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Greedy join ordering: the part with the smallest estimated fan-out runs next. Matches of constants are
 /// counted in the index; those of bound variables are estimated.</summary>

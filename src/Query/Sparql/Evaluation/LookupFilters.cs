@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Rewrites a filter that allows only listed terms as VALUES, which a join turns into lookups.</summary>
 static class LookupFilters

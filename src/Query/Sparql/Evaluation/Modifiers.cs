@@ -1,7 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Requests;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Solution modifiers: grouping, ordering and DISTINCT. Buffered rows count against the memory
 /// budget.</summary>

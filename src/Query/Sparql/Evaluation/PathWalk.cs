@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Evaluates a property path from its bound end. Repetition visits each node once, so cycles
 /// terminate.</summary>

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>One position in a pattern: a term, or a variable if the term is null.</summary>
 readonly record struct TermOrVariable(Term? Term, int Variable = -1)

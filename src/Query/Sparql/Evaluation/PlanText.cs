@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Parts of a query as EXPLAIN shows them.</summary>
 sealed class PlanText(IReadOnlyList<string> names)

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Indexing;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Compiles patterns to a pipeline of index nested-loop joins. Each step extends an input row, so bound values
 /// narrow each lookup and a LIMIT stops the whole pipeline. The <c>bound</c> sets only guide the join order and never

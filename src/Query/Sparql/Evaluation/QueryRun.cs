@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Patterns;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Requests;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>The state shared by all steps during one evaluation of a WHERE clause.</summary>
 sealed class QueryRun(

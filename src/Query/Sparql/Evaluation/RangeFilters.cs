@@ -1,7 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Indexing;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Pushes comparisons with constant numbers and times down to triple patterns, as ranges of their objects. A
 /// range may include values that fail the comparison, so the filter is still evaluated.</summary>

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Operations on solution rows: arrays with one slot per variable, null if unbound. A row is never modified
 /// after it is passed on.</summary>

@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Indexing;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>The evaluation context of a step.</summary>
 /// <param name="Graphs">The active graph is the merge of these.</param>

@@ -2,9 +2,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Requests;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>SPARQL string functions. Those that can lengthen a string enforce the length limit as it grows.</summary>
 static class SparqlStrings

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
+using QuilActors.Query.Rdf;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Yields the solutions that extend a row, and null for each rejected candidate.</summary>
 delegate IEnumerable<Term?[]?> Extend(Term?[] row, Scope scope);

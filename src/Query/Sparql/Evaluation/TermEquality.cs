@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Query.Sparql.Indexing;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>Equality of terms and of rows, for hash tables that should not load the terms of an index.</summary>
 sealed class TermEquality(IQuadSource source) : IEqualityComparer<Term>, IEqualityComparer<Term?[]>

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace QuilActors.Storage.Sparql.Evaluation;
+namespace QuilActors.Query.Sparql.Evaluation;
 
 /// <summary>A bit set of variables, indexed by row slot.</summary>
 readonly record struct Variables(BigInteger Bits)

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql.Indexing;
 
 /// <summary>The access paths that an index offers beyond <see cref="IQuadSource"/>. Call them through
 /// <see cref="IndexedSources"/>, which falls back to a scan for any other source.</summary>

@@ -1,7 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql.Indexing;
 
 /// <summary>The order-preserving index key of a number or time: its family, then the leading bits of the nearest
 /// double. Close values may share a key. Index files store these keys, so any change to them, also through

@@ -1,6 +1,6 @@
-using QuilActors.Storage.Sparql.Values;
+using QuilActors.Query.Sparql.Values;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql.Indexing;
 
 /// <summary>A set of <see cref="ValueKey"/>s, as ascending, disjoint, closed intervals.</summary>
 sealed class ValueRanges

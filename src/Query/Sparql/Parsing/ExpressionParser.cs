@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Evaluation;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Parses expressions, with one method for each level of precedence.</summary>
 /// <param name="aggregates">Collects the aggregates; null where none are allowed.</param>

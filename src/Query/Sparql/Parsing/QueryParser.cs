@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
-using QuilActors.Storage.Sparql.Patterns;
+using QuilActors.Query.Sparql.Evaluation;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <param name="Keyword">SELECT, ASK, CONSTRUCT or DESCRIBE, in any case.</param>
 /// <param name="Described">Empty for <c>DESCRIBE *</c>.</param>

@@ -1,9 +1,9 @@
 using System.Globalization;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Evaluation;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Parses the projection and solution modifiers of one query or subquery, and checks their scopes.</summary>
 sealed class SelectParser(SparqlReader input, PatternParser patterns)

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>The tokens and terms of a query or update, with one token of lookahead. A variable that is a parameter of
 /// the request reads as its term, so a value cannot change the structure of the query.</summary>

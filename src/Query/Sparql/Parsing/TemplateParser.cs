@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Evaluation;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Parses the templates of CONSTRUCT, INSERT and DELETE.</summary>
 sealed class TemplateParser(SparqlReader input)

@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Evaluation;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Parses triples with their abbreviations, for both patterns and templates.</summary>
 /// <param name="blank">Gives the node for a blank node label, or a new one for any other token.</param>

@@ -1,8 +1,8 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
-using QuilActors.Storage.Sparql.Patterns;
+using QuilActors.Query.Sparql.Evaluation;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>One parsed operation of an update request.</summary>
 abstract record UpdateOperation;

@@ -1,9 +1,9 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
-using QuilActors.Storage.Sparql.Evaluation;
-using QuilActors.Storage.Sparql.Patterns;
+using QuilActors.Query.Rdf;
+using QuilActors.Query.Sparql.Evaluation;
+using QuilActors.Query.Sparql.Requests;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Parses a SPARQL 1.1 update request by recursive descent.</summary>
 sealed class UpdateParser(SparqlReader input)

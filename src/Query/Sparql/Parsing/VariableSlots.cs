@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Parsing;
+namespace QuilActors.Query.Sparql.Parsing;
 
 /// <summary>Assigns each variable of a request its slot in a row.</summary>
 sealed class VariableSlots

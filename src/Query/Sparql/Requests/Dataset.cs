@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Patterns;
+namespace QuilActors.Query.Sparql.Requests;
 
 /// <summary>A request's RDF dataset, from FROM, FROM NAMED, USING or the protocol parameters.</summary>
 /// <param name="Default">Merged into its default graph.</param>

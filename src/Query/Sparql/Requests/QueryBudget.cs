@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql.Requests;
 
 /// <summary>The resource limits of one query or update; <c>quil.hg.query</c> in the settings.</summary>
 public sealed record QueryLimits

@@ -1,8 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Wire;
-using QuilActors.Storage.Sparql.Patterns;
 
-namespace QuilActors.Storage.Sparql;
+namespace QuilActors.Query.Sparql.Requests;
 
 /// <summary>The inputs of a query or update other than its text.</summary>
 /// <param name="budget">Also covers parsing.</param>

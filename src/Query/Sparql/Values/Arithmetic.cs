@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>XPath's four arithmetic operators on numbers, times and durations. Null is an error.</summary>
 static class Arithmetic

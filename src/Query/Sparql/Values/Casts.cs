@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>XPath's casts, which SPARQL writes as functions such as <c>xsd:integer(?x)</c>.</summary>
 static class Casts

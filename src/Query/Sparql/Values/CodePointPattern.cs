@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>Rewrites a .NET regular expression, which matches UTF-16 code units, to match whole characters.</summary>
 static partial class CodePointPattern

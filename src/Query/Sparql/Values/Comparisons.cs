@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>SPARQL's comparisons by value. Null is a type error.</summary>
 static class Comparisons

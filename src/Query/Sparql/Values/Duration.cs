@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>A duration of XML Schema. Months are counted apart from seconds, because their length varies.</summary>
 readonly partial record struct Duration(long Months, decimal Seconds)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>The lexical forms of dates and times.</summary>
 static class MomentText

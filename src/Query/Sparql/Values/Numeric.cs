@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>In the order of XPath's type promotion.</summary>
 enum NumericKind : byte

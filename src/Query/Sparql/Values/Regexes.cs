@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>A per-query cache of regular expressions with XPath flags.</summary>
 sealed partial class Regexes(TimeSpan matchTime)

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 
-namespace QuilActors.Storage.Sparql.Values;
+namespace QuilActors.Query.Sparql.Values;
 
 /// <summary>A term's ORDER BY key, parsed once. The order is: unbound, blank nodes, IRIs, numbers, times, durations,
 /// booleans, other literals.</summary>

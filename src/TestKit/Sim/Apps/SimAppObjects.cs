@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.TestKit.Sim.Apps;
@@ -14,7 +15,7 @@ namespace QuilActors.TestKit.Sim.Apps;
 sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
 {
     public async Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
         Func<int, byte[]>? allocate = null)
     {
         try
@@ -35,7 +36,7 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
     }
 
     public async Task<ReadOnlyMemory<byte>> GetRangeAsync(
-        Signer user, string bucket, string key, int from, int length, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string key, int from, int length, CancellationToken cancel)
     {
         const int block = FilesLimits.BlockBytes;
         try
@@ -54,7 +55,7 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
     }
 
     public async Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel)
     {
         var condition = onlyIfAbsent ? new() { NoneMatch = [ObjectCondition.Any] } : ObjectCondition.None;
@@ -70,11 +71,11 @@ sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
     }
 
     public async Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
         => [.. (await AskAsync<ObjectPage>(new ListObjects(bucket, prefix, "", after ?? "", FilesLimits.ListItemsMax)))
             .Items.Select(InfoOf)];
 
-    public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+    public Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
         => AskAsync<ObjectDeleted>(new DeleteObject(bucket, key));
 
     public async Task UploadAsync(BeginUpload begin, ReadOnlyMemory<byte> content)

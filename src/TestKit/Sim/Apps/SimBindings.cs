@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
-using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Files.Buckets;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.TestKit.Sim.Apps;

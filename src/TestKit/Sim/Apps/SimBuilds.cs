@@ -3,9 +3,8 @@ using QuilActors.Actors;
 using QuilActors.Actors.Builds;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.TestKit.Sim.Apps;
@@ -73,7 +72,8 @@ sealed record SimBuild(
     public async Task<string?> DeployAsync(AppManifest manifest)
     {
         var (name, claim) = (Job.Build.App, Job.Claim);
-        var answer = await Table.AskAsync(AppCalls.Deploy(manifest with { Name = name }, Signer.Deployer(name, claim)));
+        var answer = await Table.AskAsync(
+            AppCalls.Deploy(manifest with { Name = name }, AccessKeyOwner.Deployer(name, claim)));
         return answer.IsRefusal ? answer.Message : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Apps;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Ports;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

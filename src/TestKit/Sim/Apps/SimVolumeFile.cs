@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 

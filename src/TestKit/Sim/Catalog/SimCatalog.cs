@@ -1,10 +1,10 @@
 using QuilActors.Protocols.Consensus;
-using QuilActors.TestKit.Sim.Catalog;
 using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.OpenChain;
+using QuilActors.TestKit.Sim.Scenarios;
 
-namespace QuilActors.TestKit.Sim.Scenarios;
+namespace QuilActors.TestKit.Sim.Catalog;
 
 /// <summary>The built-in systems, workloads and checks. Tests derive from it to add their own.</summary>
 class SimCatalog : ISimCatalog
@@ -69,11 +69,11 @@ class SimCatalog : ISimCatalog
         _workloads.Add(Coins, (run, settings) => run.Part(world => new CoinPayments(world, run.Part<HouseNetwork>()))
             .Add(settings, run.Scenario.Horizon));
         _workloads.Add(Members, (run, settings)
-            => run.Part(world => new MemberTides(world)).Add(settings, run.Scenario.Horizon));
-        AddAsked(MembersBack, run => run.Part<MemberTides>().AllAreBack());
+            => run.Part(world => new MembershipChurn(world)).Add(settings, run.Scenario.Horizon));
+        AddAsked(MembersBack, run => run.Part<MembershipChurn>().AllAreBack());
         _workloads.Add(Shards, (run, settings)
-            => run.Part(world => new ShardTides(world)).Add(settings, run.Scenario.Horizon));
-        AddAsked(ShardsSteady, run => run.Part<ShardTides>().AllAreSteady());
+            => run.Part(world => new ReshardingChurn(world)).Add(settings, run.Scenario.Horizon));
+        AddAsked(ShardsSteady, run => run.Part<ReshardingChurn>().AllAreSteady());
         AddAsked(CoinsAddUp, run => run.Part<CoinPayments>().AddUp());
         _workloads.Add(WalletPayments.Workload, static (run, settings) => WalletPayments.Of(run).Add(settings));
         _eventually.Add(WalletPayments.Check, static run => WalletPayments.Of(run).IsAudited);

@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.Scenarios;

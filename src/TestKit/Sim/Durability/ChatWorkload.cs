@@ -2,6 +2,7 @@ using QuilActors.Actors.Comms.Chat;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Chat;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -2,11 +2,12 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

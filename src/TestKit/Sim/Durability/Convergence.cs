@@ -1,11 +1,10 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Rollback;
-using QuilActors.Actors.Shards;
+using QuilActors.Actors.Services;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.TestKit.Sim.Durability;
@@ -33,8 +32,8 @@ static class Convergence
         return null;
     }
 
-    public static async Task<MemberStanding?> StandingAsync(Cluster cluster, SimNode node)
-        => await cluster.AskAsync(node, actors => actors.Consensus, GetMembers.Instance) as MemberStanding;
+    public static async Task<MembershipStatus?> StandingAsync(Cluster cluster, SimNode node)
+        => await cluster.AskAsync(node, actors => actors.Consensus, GetMembers.Instance) as MembershipStatus;
 
     public static async Task<string?> RecoveryAsync(Cluster cluster)
         => !cluster.IsSetUp ? "the workloads could not be set up"

@@ -1,5 +1,5 @@
 using Akka.Persistence;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Frames;
 using QuilActors.TestKit.Sim.Apps;
@@ -156,7 +156,7 @@ static class DurabilityCatalog
             if (save.Snapshot is PagedSnapshot)
                 run.World.Hit(SnapshotPaged);
         }));
-        always(NobodyIsKicked, run => run.World.AlwaysOn<MemberStanding>(NobodyIsKicked,
+        always(NobodyIsKicked, run => run.World.AlwaysOn<MembershipStatus>(NobodyIsKicked,
             (node, standing) => standing.State == MemberState.Kicked ? $"{node} was kicked" : null));
         eventually(UpgradeOperator.Finishes, run => (run.World.Unmet = UpgradeOperator.Of(run).Unfinished()) is null);
         eventually("members-recover", run => Holds(run, Convergence.RecoveryAsync));

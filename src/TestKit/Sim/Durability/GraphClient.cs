@@ -1,9 +1,10 @@
 using Akka.Actor;
 using QuilActors.Actors.Graphs;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Os;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

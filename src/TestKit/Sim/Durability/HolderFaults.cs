@@ -2,6 +2,7 @@ using QuilActors.Actors;
 using QuilActors.Protocols.Admin;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

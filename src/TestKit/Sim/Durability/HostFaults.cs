@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -1,14 +1,15 @@
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 
@@ -315,18 +316,18 @@ sealed class Incidents(Cluster cluster)
         if (_random.Chance(0.3))
             SlowDown(node);
         await Admit(node);
-        await ReachAsync(node, MemberAim.Member, MemberState.Active);
+        await ReachAsync(node, DesiredMembership.Member, MemberState.Active);
         Record(Joined, $"{node} has joined");
     }
 
     async Task PauseAsync(SimNode[] nodes)
     {
-        await Task.WhenAll(nodes.Select(node => ReachAsync(node, MemberAim.Away, MemberState.Paused)));
+        await Task.WhenAll(nodes.Select(node => ReachAsync(node, DesiredMembership.Away, MemberState.Paused)));
         Record(Paused, $"{Names(nodes)} paused");
         var end = _random.Chance(0.5) ? TakeDown(nodes) : Cut(nodes, [.. cluster.Nodes.Except(nodes)]);
         await WaitAsync(8, 20);
         end();
-        await Task.WhenAll(nodes.Select(node => ReachAsync(node, MemberAim.Member, MemberState.Active)));
+        await Task.WhenAll(nodes.Select(node => ReachAsync(node, DesiredMembership.Member, MemberState.Active)));
     }
 
     async Task LeaveAsync(params SimNode[] nodes)
@@ -343,16 +344,17 @@ sealed class Incidents(Cluster cluster)
         }
         await Task.WhenAll(nodes.Select(async node =>
         {
-            await ReachAsync(node, MemberAim.Out, MemberState.Left);
+            await ReachAsync(node, DesiredMembership.Out, MemberState.Left);
             Record(Left, $"{node} has left and is stopped for good");
             _world.Remove(node);
         }));
     }
 
-    async Task ReachAsync(SimNode node, MemberAim aim, MemberState state)
+    async Task ReachAsync(SimNode node, DesiredMembership aim, MemberState state)
     {
         cluster.RecordFault($"{node} asks to become {state}");
-        while (await cluster.AskAsync(node, actors => actors.Consensus, new SetAim(aim)) as MemberStanding
+        while (await cluster.AskAsync(
+            node, actors => actors.Consensus, new SetDesiredMembership(aim)) as MembershipStatus
             is var standing && (standing?.State != state || standing.WaitsFor is not null))
         {
             cluster.Incident = $"{node} is {standing?.State} at frame {standing?.Head}, asks to become {state}, "

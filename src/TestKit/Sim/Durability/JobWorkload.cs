@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

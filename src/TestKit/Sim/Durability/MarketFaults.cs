@@ -4,6 +4,7 @@ using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

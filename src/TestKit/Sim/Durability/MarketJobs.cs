@@ -1,12 +1,12 @@
 using System.Text;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Ledger.Deals;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.Durability;

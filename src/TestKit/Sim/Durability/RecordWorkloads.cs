@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.Durability;

@@ -2,7 +2,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Hosts;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.TestKit.Sim.Apps;

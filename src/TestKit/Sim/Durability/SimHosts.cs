@@ -1,8 +1,9 @@
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Hosts;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -1,5 +1,5 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Spaces;
 using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Files.Quotas;
@@ -21,7 +21,7 @@ sealed class SpaceClient(Cluster cluster)
 
     public async Task<bool> EnableAsync(SimNode node)
     {
-        var settings = new RelaySettings(IsEnabled: true, IsOpen: true, RelaySettings.SpaceBytesDefault, 1);
+        var settings = new SpaceRelaySettings(IsEnabled: true, IsOpen: true, SpaceRelaySettings.SpaceBytesDefault, 1);
         var quota = new StorageQuota(Bucket, "bucket", Bucket, 1 << 30);
         return await cluster.FilesAsync(node, new CreateBucket(Bucket))
                 is BucketCreated or FilesFailed { Error: FilesError.BucketAlreadyOwned }

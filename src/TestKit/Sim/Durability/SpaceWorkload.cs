@@ -1,9 +1,10 @@
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Spaces;
 using QuilActors.Protocols.Files.Spaces;
 using QuilActors.Protocols.Spaces;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

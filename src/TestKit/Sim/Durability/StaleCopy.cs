@@ -1,7 +1,8 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Admin;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -7,6 +7,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Stripes;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

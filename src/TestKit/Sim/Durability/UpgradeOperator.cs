@@ -1,9 +1,9 @@
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

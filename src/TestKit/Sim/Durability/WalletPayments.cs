@@ -1,3 +1,4 @@
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Consensus;
@@ -7,6 +8,7 @@ using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.Durability;
 

@@ -1,8 +1,9 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.House;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 

@@ -1,10 +1,9 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Logs;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.TestKit.Sim.Apps;

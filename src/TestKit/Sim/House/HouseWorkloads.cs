@@ -1,7 +1,8 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.House;
 

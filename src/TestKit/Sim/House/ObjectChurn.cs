@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.House;
 

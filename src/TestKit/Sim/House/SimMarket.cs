@@ -1,10 +1,9 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
-using QuilActors.Actors.Chain;
-using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Market;
-using QuilActors.Actors.Os;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger.Deals;

@@ -3,6 +3,7 @@ using QuilActors.Protocols.Keys;
 using QuilActors.Protocols.Ownership;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.House;
 

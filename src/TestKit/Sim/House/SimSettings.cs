@@ -4,7 +4,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Ports;
 using QuilActors.Actors.Servers;
 using QuilActors.Actors.Services;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Settings;
 using QuilActors.Protocols.Wire;
 

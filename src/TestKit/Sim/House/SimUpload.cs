@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 
 namespace QuilActors.TestKit.Sim.House;
 

@@ -11,7 +11,7 @@ namespace QuilActors.TestKit.Sim.House;
 
 /// <summary>The ledger node of a simulated holder. It is a node of the world, since each has one actor system.
 /// </summary>
-sealed class SimValidator : ILedgerHost, ISigningStore
+sealed class SimValidator : IValidatorLedger, ISigningStore
 {
     readonly World _world;
     readonly HouseNetwork _network;

@@ -1,11 +1,11 @@
 using Akka.Actor;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Market;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.House;
 

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.OpenChain;
 

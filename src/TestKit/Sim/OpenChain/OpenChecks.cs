@@ -62,7 +62,7 @@ sealed class OpenChecks(World world, IReadOnlyList<Party> parties, FrameNode fir
     }
 
     /// <summary>Even dishonest leaders make valid frames here.</summary>
-    public void OnRejected(Party party, FrameJudged judged)
+    public void OnRejected(Party party, FrameValidated judged)
         => Break(FrameChecks.RootsAgree, $"{party.Node} rejects frame {judged.Header.Number}: {judged.Reject}");
 
     public void OnStored(Replica replica, object record)

@@ -6,6 +6,7 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.OpenChain;
 
@@ -24,7 +25,7 @@ sealed class OpenLedger
     readonly SimRandom _random;
     readonly byte[] _chunk = new byte[ChunkBytes];
     readonly PieceList _pieces;
-    MasterLine _pulses;
+    PulseWindow _pulses;
     ulong _nonce;
 
     public OpenLedger(SimRandom random, Instant start)
@@ -42,7 +43,7 @@ sealed class OpenLedger
         };
         Rules = new ChainRules(
             Genesis, new ScoreUnitReward(profile.SlotMilliseconds, profile.EmissionDifficulty), Signatures);
-        _pulses = MasterLine.Empty(profile.MasterDifficulty);
+        _pulses = PulseWindow.Empty(profile.MasterDifficulty);
         _pieces = PieceList.Empty.With(new PieceChanges([new(ListRoot.LeafHash(0, _chunk), ChunkBytes)], []));
     }
 
@@ -70,7 +71,7 @@ sealed class OpenLedger
     }
 
     /// <summary>Pulses cannot fork, so all nodes share one clock.</summary>
-    public MasterLine PulsesAt(TimeSpan time)
+    public PulseWindow PulsesAt(TimeSpan time)
     {
         while (_pulses.Next <= time.TotalMilliseconds / Profile.PulseMilliseconds)
         {

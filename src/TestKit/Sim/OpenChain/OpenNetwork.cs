@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.OpenChain;
 
@@ -49,7 +50,7 @@ sealed class OpenNetwork
 
     public OpenChecks Checks { get; }
 
-    public MasterLine Pulses => Ledger.PulsesAt(World.Now);
+    public PulseWindow Pulses => Ledger.PulsesAt(World.Now);
 
     public bool IsHealed { get; private set; }
 

@@ -4,6 +4,7 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim.OpenChain;
 

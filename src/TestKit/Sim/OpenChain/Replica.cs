@@ -16,7 +16,7 @@ sealed class Replica
     readonly OpenNetwork _net;
     readonly OpenLedger _ledger;
     readonly ReplicaDisk _disk;
-    readonly FrameJudge _judge;
+    readonly FrameValidator _judge;
     readonly Round _round;
     readonly SeedWork _seeds;
     readonly SimProcess? _process;
@@ -28,7 +28,7 @@ sealed class Replica
     public Replica(OpenNetwork net, Party party, ReplicaDisk disk)
     {
         (_net, _ledger, _disk, Party, _process) = (net, net.Ledger, disk, party, party.Node.Process);
-        _judge = new FrameJudge(_ledger.Rules, disk.Key.Address, Reel, net.Pulses) { Executed = net.Checks.Frames };
+        _judge = new FrameValidator(_ledger.Rules, disk.Key.Address, Reel, net.Pulses) { Executed = net.Checks.Frames };
         _round = new Round(_ledger.Rules, disk.Key.Address, peersMin: 0);
         _seeds = new SeedWork(_ledger.Rules, disk.Key.Public, disk.Key.Seed);
         Finality = new Finality(_ledger.Genesis, _ledger.Signatures, disk.Key.Address, disk.Key.Seed);
@@ -115,7 +115,7 @@ sealed class Replica
         _net.Send(peer, this, _ =>
         {
             foreach (var node in missing.TakeWhile(node => Reel.Find(node.Header.ParentSelector) is not null))
-                Judge(new JudgeFrame(node.Frame, null));
+                Judge(new ValidateFrame(node.Frame, null));
         });
     });
 
@@ -125,7 +125,7 @@ sealed class Replica
             yield return node;
     }
 
-    void Judge(JudgeFrame frame)
+    void Judge(ValidateFrame frame)
     {
         if (frame.Frame.Header.MasterNumber >= _nextPulse)
         {
@@ -161,10 +161,10 @@ sealed class Replica
             case MoveHead move:
                 Follow(move.Change);
                 break;
-            case TwinsFound twins:
+            case EquivocationFound twins:
                 Finality.On(twins.Evidence);
                 break;
-            case FrameJudged { Verdict: Verdict.Reject } judged:
+            case FrameValidated { Verdict: Verdict.Reject } judged:
                 _net.Checks.OnRejected(Party, judged);
                 break;
         }
@@ -215,8 +215,8 @@ sealed class Replica
                 _round.OnStored(_disk.Proposals[header.ParentSelector]);
                 break;
             case PublishFrame(var frame):
-                _net.Broadcast(this, peer => peer.Judge(new JudgeFrame(frame, null) { IsUnsolicited = true }));
-                Judge(new JudgeFrame(frame, null));
+                _net.Broadcast(this, peer => peer.Judge(new ValidateFrame(frame, null) { IsUnsolicited = true }));
+                Judge(new ValidateFrame(frame, null));
                 break;
         }
     }

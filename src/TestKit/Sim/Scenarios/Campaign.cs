@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Runs a scenario with many seeds, each in an isolated single-threaded world. A sample is run twice to check

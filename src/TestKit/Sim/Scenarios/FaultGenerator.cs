@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>Generates a run's random faults up front from the stream <c>faults</c>, so that the shrinker can remove

@@ -1,3 +1,5 @@
+using QuilActors.TestKit.VirtualTime;
+
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>One run of a scenario with one seed: a safety phase with faults, then healing and a liveness

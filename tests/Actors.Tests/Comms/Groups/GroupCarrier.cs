@@ -1,8 +1,8 @@
 using System.Text;
 using Akka.Actor;
-using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;

@@ -15,7 +15,7 @@ public sealed class GroupSupervisorTests : VirtualTest
 
     public GroupSupervisorTests()
     {
-        SealedActor.RegisterCodecs(Sys);
+        EncryptedActor.RegisterCodecs(Sys);
         _carrier = new GroupCarrier(Sys);
     }
 

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Identities;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Chain;
 using QuilActors.Protocols.Admin;
@@ -117,7 +119,7 @@ public sealed class IdentityActorTests
         public void Start()
         {
             Node.Start();
-            SealedActor.RegisterCodecs(Node.System!);
+            EncryptedActor.RegisterCodecs(Node.System!);
             var identity = IdentityActor.Props(_vault, Node.Consensus, world.Genesis, Node.Identity);
             _comms = Node.System!.ActorOf(NodeProps.Of(() => new Parent(identity, Told)), "comms");
         }

@@ -1,5 +1,5 @@
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

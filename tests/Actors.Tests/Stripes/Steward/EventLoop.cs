@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
 using QuilActors.Protocols.Wire;
-using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Actors.Tests.Stripes;
 

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Stripes;
+using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Tests.Stripes;

@@ -2,7 +2,7 @@ using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;

@@ -1,7 +1,7 @@
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Tests.Apps;

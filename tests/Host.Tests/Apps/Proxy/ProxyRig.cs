@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Apps;
 using QuilActors.Host.Listeners;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Host.Tests.Apps;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using QuilActors.Gateways.Tunnels;
 using QuilActors.Host.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 

@@ -91,23 +91,23 @@ public sealed class ConversationTests
     [Fact]
     public void Ten_thousand_lines_leave_a_small_state_and_pages_that_do_not_open_once_it_is_cleared()
     {
-        var pages = new List<SealedEvent>();
+        var pages = new List<EncryptedEvent>();
         for (var i = 1u; i <= 10_000; i++)
         {
             _talk.Hear("n2", default, Route.Mesh, new Remark(i, 0, $"{i}"), Now);
             if (_talk.History.FullPage is not { } page)
                 continue;
-            pages.Add(_talk.History.Shelf.Close(page, _bytes.Next));
+            pages.Add(_talk.History.Archive.Close(page, _bytes.Next));
             _talk.History.OnShelved(page[^1].Number);
         }
         Restart();
         Assert.InRange(_notes.Count, 1, 1_100);
         Assert.Equal(Enumerable.Range(1, 10_000).Select(i => $"{i}"),
-            pages.SelectMany((page, at) => _talk.History.Shelf.Open(at + 1, page.Box.Span)!)
+            pages.SelectMany((page, at) => _talk.History.Archive.Open(at + 1, page.Box.Span)!)
                 .Concat(_talk.History.Recent).Select(line => line.Text));
         _talk.Clear();
         Restart();
-        Assert.Null(_talk.History.Shelf.Open(1, pages[0].Box.Span));
+        Assert.Null(_talk.History.Archive.Open(1, pages[0].Box.Span));
         Assert.Equal((10_000, 0, 0), (_talk.History.Last, _talk.History.Recent.Count, _talk.Unread));
     }
 

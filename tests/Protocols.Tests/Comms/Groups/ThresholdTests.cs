@@ -1,6 +1,6 @@
 using System.Text.Json;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups.Threshold;
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Groups;

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Comms.Sessions;
 using QuilActors.Protocols.Wire;

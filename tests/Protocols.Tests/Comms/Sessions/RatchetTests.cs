@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Sessions;
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Sessions;

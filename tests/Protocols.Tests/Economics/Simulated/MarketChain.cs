@@ -25,7 +25,7 @@ sealed class MarketChain
     readonly Queue<Request> _requests = new();
     readonly Genesis _genesis;
     readonly ChainRules _rules;
-    MasterLine _pulses;
+    PulseWindow _pulses;
     ulong _nonce;
 
     /// <param name="validators">Null for a market whose consensus is not open.</param>
@@ -42,7 +42,7 @@ sealed class MarketChain
         var level = validators is null ? ChainLevel.Market : ChainLevel.Highest;
         _genesis = new Genesis(profile, keys[0], 0, new byte[] { 1 }, keys[1], 0, keys) { Level = level };
         _rules = new ChainRules(_genesis, new ScoreUnitReward(profile.SlotMilliseconds, profile.EmissionDifficulty));
-        _pulses = MasterLine.Empty(profile.MasterDifficulty);
+        _pulses = PulseWindow.Empty(profile.MasterDifficulty);
         Pulse();
         var first = _rules.First(_pulses);
         Head = first.With(first.State.With(population.ToState()).With(validators ?? ValidatorState.None));

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Hypergraph.Resharding;
 
 namespace QuilActors.Protocols.Tests.Hypergraph.Replication;
 
@@ -16,8 +16,8 @@ public sealed class HgMessageTests
         new GetBatches(3, Samples.Bytes(1), 7, 1000), new GetBlob(Samples.Bytes(2)),
         new PutBlob(Samples.Bytes(2), new byte[] { 9 }) { ChunkRoot = Samples.Bytes(3) },
         new PutBlob(Samples.Bytes(2), new byte[] { 9 }), new ProposeEntry(1, new byte[] { 1 }, Vector, 12),
-        new ClaimAtom(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
-        new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
+        new AcquireAtomLock(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
+        new GetSnapshotPage(1, Vector, 5), new GetVersions(3), new GetStage(3),
         new GetReplicaState(3), new GetLogRange(1), new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])),
         new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { Blobs = [new byte[] { 2, 3 }] },
         new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])) { IsCatchUp = true },
@@ -33,7 +33,7 @@ public sealed class HgMessageTests
         new LogRange(Vector, Vector),
         new EntrySigned(new byte[64]), new EntryBehind(Vector), new HgRefused(HgRefusal.Fork, "two histories"),
         new ClaimReply(true), new ClaimReply(false),
-        new PastReply(7, new byte[] { 3 }), new StageReply(ChangeoverStage.Quiet, true),
+        new SnapshotPageReply(7, new byte[] { 3 }), new StageReply(ReshardingStage.Quiet, true),
     ];
 
     [Fact]

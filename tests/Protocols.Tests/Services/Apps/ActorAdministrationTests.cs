@@ -1,5 +1,5 @@
 using System.Text;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;

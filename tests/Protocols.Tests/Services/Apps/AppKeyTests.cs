@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Keys;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Tests.Keys;
@@ -51,7 +50,7 @@ public sealed class AppKeyTests : RegistryTest
     }
 
     [Fact]
-    public void The_key_of_another_network_is_not_looked_up() => Assert.Null(Signer.Question(
+    public void The_key_of_another_network_is_not_looked_up() => Assert.Null(AccessKeyOwner.Question(
         World.Account, new AppKeyId(1, 1).Encode(new Account(default, Enumerable.Repeat((byte)9, 32).ToArray()))));
 
     [Theory]
@@ -63,6 +62,6 @@ public sealed class AppKeyTests : RegistryTest
         Assert.Equal(hasEndpoint, AppAwsVariables.Of(World.Account, Live()).ContainsKey("AWS_ENDPOINT_URL"));
     }
 
-    Signer? Find(Dictionary<string, string> variables)
-        => Signer.Of(Ask(Signer.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
+    AccessKeyOwner? Find(Dictionary<string, string> variables)
+        => AccessKeyOwner.Of(Ask(AccessKeyOwner.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
 }

@@ -1,6 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Services.Apps;
 
@@ -36,7 +35,7 @@ public abstract class BuildTest
     private protected Answer Deploy(BuildJob job, AppManifest manifest)
     {
         World.Ask(BuildCalls.Review(job.Claim, manifest));
-        return World.Ask(AppCalls.Deploy(manifest, Signer.Deployer(job.Build.App, job.Claim)));
+        return World.Ask(AppCalls.Deploy(manifest, AccessKeyOwner.Deployer(job.Build.App, job.Claim)));
     }
 
     /// <summary>Runs the next build, whose files describe this manifest.</summary>

@@ -1,12 +1,12 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
 
 public sealed class DeployTokenTests : RegistryTest
 {
-    static readonly Signer Token = Signer.Deployer("shop");
+    static readonly AccessKeyOwner Token = AccessKeyOwner.Deployer("shop");
     static readonly AppBinding Photos = new("PHOTOS", BindingKind.Bucket, "photos", "shop/");
 
     [Fact]

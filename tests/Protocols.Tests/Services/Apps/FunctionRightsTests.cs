@@ -1,6 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -112,7 +111,7 @@ public sealed class FunctionRightsTests
         var role = new ServiceRole(World, "lambda", "*");
         Deploy(role.Arn).Open();
         var policy = SetQueuePolicy("'Effect':'Deny'," + whom.Replace("ROLE", role.Arn));
-        Assert.Equal((isDenied, isDenied), (Send(null) == Refusal.Denied, OnBucket(policy) == Ruling.Deny));
+        Assert.Equal((isDenied, isDenied), (Send(null) == Refusal.Denied, OnBucket(policy) == PolicyDecision.Deny));
     }
 
     [Fact]
@@ -120,10 +119,10 @@ public sealed class FunctionRightsTests
     {
         Deploy(new ServiceRole(World, "lambda", "*").Arn).Open();
         var policy = SetQueuePolicy("'Effect':'Allow','Principal':'*'");
-        Assert.Equal(("", Ruling.Allow), (Send(null), OnBucket(policy)));
+        Assert.Equal(("", PolicyDecision.Allow), (Send(null), OnBucket(policy)));
         var PolicyDocument = PolicyEngineTests.Document("'Effect':'Deny','Action':'*','Resource':'*'");
         new Caller(World, "iam").Do("PutRolePolicy", new { RoleName = "worker", PolicyName = "no", PolicyDocument });
-        Assert.Equal((Refusal.Denied, Ruling.Deny), (Send(null), OnBucket(policy)));
+        Assert.Equal((Refusal.Denied, PolicyDecision.Deny), (Send(null), OnBucket(policy)));
     }
 
     [Theory]
@@ -163,13 +162,14 @@ public sealed class FunctionRightsTests
         => new Caller(World, "sqs") { User = "app-f", Context = RequestContext.Internal with { AppVersion = version } }
             .Ask("SendMessage", new { QueueUrl = "out", MessageBody = "a" }).Code;
 
-    Ruling OnBucket(string policy) => AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(FunctionName))).User
+    PolicyDecision OnBucket(string policy) => AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(FunctionName))).User
         .From(World.Account.Number, RequestContext.Internal, null).Requester
-        .Decide("s3:GetObject", "arn:aws:s3:::docs/a", policy: BucketPolicy.Parse(policy, "docs").Rules).Ruling;
+        .Decide("s3:GetObject", "arn:aws:s3:::docs/a", policy: BucketPolicy.Parse(policy, "docs").Rules).Result;
 
     bool MayInvoke(TestUser user, string action = Action)
     {
-        var caller = Signer.Of(_lambda.Node.Ask(Signer.Question(World.Account, user.KeyId)!))!.Requester;
+        var caller = AccessKeyOwner.Of(
+            _lambda.Node.Ask(AccessKeyOwner.Question(World.Account, user.KeyId)!))!.Requester;
         var arn = new FunctionArn(FunctionName).In(World.Account);
         return FunctionPermissions.Decide(_lambda.Do(FunctionService.ExportPermissions, new { FunctionName }),
             new(caller, action, arn, FunctionPermissions.KeysOf(action))).IsAllowed;

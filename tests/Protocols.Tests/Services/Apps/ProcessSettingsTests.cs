@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Protocols.Tests.Services.Apps.ProcessWorld;
 

@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -176,11 +176,11 @@ public sealed class PushRulesTests : BuildTest
     {
         var files = Shop with { Outbound = ["https://api.test"] };
         World.Ask(AppCalls.Deploy(files with { OutboundFlag = [] })).Open();
-        World.Ask(AppCalls.Deploy(files, Signer.Deployer("shop"))).Open();
+        World.Ask(AppCalls.Deploy(files, AccessKeyOwner.Deployer("shop"))).Open();
         Assert.Empty(Live().Manifest.Outbound);
 
         Assert.All<IReadOnlyList<string>>([["*"], [OutboundChoice.Default]], flag => Assert.Equal(Refusal.Denied,
-            World.Ask(AppCalls.Deploy(Shop with { OutboundFlag = flag }, Signer.Deployer("shop"))).Code));
+            World.Ask(AppCalls.Deploy(Shop with { OutboundFlag = flag }, AccessKeyOwner.Deployer("shop"))).Code));
 
         World.Ask(AppCalls.Deploy(files with { OutboundFlag = [OutboundChoice.Default] })).Open();
         Assert.Equal(files.Outbound, Live().Manifest.Outbound);

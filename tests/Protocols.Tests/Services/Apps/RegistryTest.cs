@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -19,7 +19,7 @@ public abstract class RegistryTest
 
     private protected AppUpdate Change(Call call) => AppCalls.ReadUpdate(Ask(call));
 
-    private protected AppUpdate Deploy(AppManifest manifest, Signer? user = null)
+    private protected AppUpdate Deploy(AppManifest manifest, AccessKeyOwner? user = null)
         => Change(AppCalls.Deploy(manifest, user));
 
     private protected DeployedApp Live() => AppCalls.ReadApp(Ask(AppCalls.Get("shop")));

@@ -1,6 +1,5 @@
 using System.Text;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
@@ -166,6 +165,6 @@ public sealed class HostAssignmentTests : HostedTest
 
     DeployedApp Given(Bytes32 host, string app) => World.Assignment(host).Apps.Changed.Single(one => one.Name == app);
 
-    Signer? Find(IReadOnlyDictionary<string, string> variables)
-        => Signer.Of(World.Ask(Signer.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
+    AccessKeyOwner? Find(IReadOnlyDictionary<string, string> variables)
+        => AccessKeyOwner.Of(World.Ask(AccessKeyOwner.Question(World.Account, variables["AWS_ACCESS_KEY_ID"])!));
 }

@@ -1,6 +1,5 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Compromise;
 using QuilActors.Protocols.Services.Hosts;
@@ -20,7 +19,8 @@ public sealed class HostExposureTests : HostedTest
 
         Assert.Equal(AppCalls.Conflict, World.Deploy(manifest, pool: null).Code);
         Assert.True(World.Ask(
-            AppCalls.Deploy(manifest, Signer.Deployer(Notes, null), new() { Pool = PoolNames.Members })).IsRefusal);
+            AppCalls.Deploy(manifest, AccessKeyOwner.Deployer(Notes, null), new() { Pool = PoolNames.Members }))
+            .IsRefusal);
         Assert.Contains(AppCalls.ReadUpdate(World.Deploy(manifest, PoolNames.Members)).Notes,
             note => note.Contains("hosts could change"));
 

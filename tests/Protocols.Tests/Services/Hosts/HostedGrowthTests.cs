@@ -1,5 +1,5 @@
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;
 using static QuilActors.Protocols.Tests.Services.Hosts.HostedWorld;

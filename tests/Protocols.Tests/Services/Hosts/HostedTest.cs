@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Services.Hosts;

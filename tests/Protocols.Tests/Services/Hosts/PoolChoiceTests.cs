@@ -1,7 +1,6 @@
 using System.Text;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Tests.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -24,7 +23,7 @@ public sealed class PoolChoiceTests
     public void Deploys_rollbacks_and_secrets_keep_the_pool()
     {
         Assert.Contains(_world.Apply(Deploy(Stateless, " Web ")).Notes, note => note.Contains("can read and change"));
-        foreach (var change in (Call[])[AppCalls.Deploy(Manifest, Signer.Deployer(Shop, null)),
+        foreach (var change in (Call[])[AppCalls.Deploy(Manifest, AccessKeyOwner.Deployer(Shop, null)),
             AppCalls.Rollback(Shop), AppCalls.SetSecret(Shop, "KEY", "value"), ProcessCalls.Restart(Shop)])
         {
             var before = _world.Plan().Live;
@@ -42,7 +41,7 @@ public sealed class PoolChoiceTests
     public void A_deploy_token_cannot_change_the_pool(string pool, string code)
     {
         _world.Apply(Deploy(Stateless));
-        var answer = _world.Ask(AppCalls.Deploy(Manifest, Signer.Deployer(Shop, null), new() { Pool = pool }));
+        var answer = _world.Ask(AppCalls.Deploy(Manifest, AccessKeyOwner.Deployer(Shop, null), new() { Pool = pool }));
         Assert.Equal(code, answer.Code ?? "");
     }
 
@@ -242,7 +241,7 @@ public sealed class PoolChoiceTests
     {
         _world.Ask(BuildCalls.Submit(build)).Open();
         var job = BuildCalls.Read<BuildOffer>(_world.Ask(BuildCalls.Claim(ProcessWorld.Members[0], "n1", null))).Job!;
-        var (app, deployer) = (job.Build.App, Signer.Deployer(job.Build.App, job.Claim));
+        var (app, deployer) = (job.Build.App, AccessKeyOwner.Deployer(job.Build.App, job.Claim));
         _world.Apply(AppCalls.Deploy(Manifest with { Name = app }, deployer, new() { Pool = asked }), app);
         _world.Ask(BuildCalls.Finish(job.Claim, null)).Open();
     }

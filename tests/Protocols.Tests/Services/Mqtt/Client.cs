@@ -2,7 +2,6 @@ using System.Text;
 using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Mqtt;
 

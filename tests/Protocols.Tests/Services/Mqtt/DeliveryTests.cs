@@ -1,6 +1,6 @@
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
 

@@ -1,12 +1,11 @@
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
 
-/// <summary>A hub beside each desk of a <see cref="TableWorld"/>.</summary>
+/// <summary>A hub beside each router of a <see cref="TableWorld"/>.</summary>
 sealed class MqttWorld
 {
     public const string RootKey = "root", RootSecret = "secret";
@@ -44,7 +43,7 @@ sealed class MqttWorld
         Run(2);
         Admin.Skip(MqttLimits.ExpirySecondsMax);
         Run(20);
-        Assert.All(Sites.Where(site => site.Node.Desk is not null), site => Assert.True(site.Hub.IsIdle));
+        Assert.All(Sites.Where(site => site.Node.Router is not null), site => Assert.True(site.Hub.IsIdle));
         Assert.Empty(Table.Leader.Log.Rows.Under("mqtt/").Concat(Table.Leader.Log.Rows.Under("alarm/"))
             .Select(row => row.Key).Except([BrokerRows.Counter, BrokerRows.News]));
     }
@@ -75,7 +74,7 @@ sealed class MqttWorld
 
         public void Do(Action<Hub> input) => _table.After(0, () =>
         {
-            if (Node.Desk is null)
+            if (Node.Router is null)
                 return;
             Hub.Steady = TimeSpan.FromMilliseconds(_table.Now);
             Hub.Now = new Instant((_table.Start + Hub.Steady).UtcTicks);
@@ -95,7 +94,7 @@ sealed class MqttWorld
             => hub.OnAnswer(ticket, call.Action == HubCalls.BatchAction && ReceiptsLost > 0 && ReceiptsLost-- > 0
                 ? Answer.Unavailable("lost") : answer)));
 
-        public void Withdraw(long ticket) => Node.Do(desk => desk.Withdraw(_tickets[ticket]));
+        public void Withdraw(long ticket) => Node.Do(router => router.Withdraw(_tickets[ticket]));
 
         public void Dropped(string reason, int count) => Drops[reason] = Drops.GetValueOrDefault(reason) + count;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using MQTTnet.Packets;
-using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
 

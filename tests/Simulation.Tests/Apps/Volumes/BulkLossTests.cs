@@ -1,7 +1,7 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox.Volumes;
 using QuilActors.TestKit.Sim.Apps;
@@ -193,25 +193,25 @@ public sealed class BulkLossTests : IDisposable
     sealed class Outage(SimAppObjects objects, string unreachable) : IAppObjects
     {
         public Task<AppObject?> GetAsync(
-            Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+            AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
             Func<int, byte[]>? allocate = null)
             => key == unreachable
                 ? throw new Refusal(Refusal.Unavailable, "no member answers") { Reason = BlockFailures.InDoubt }
                 : objects.GetAsync(user, bucket, key, bytesMax, cancel, allocate);
 
         public Task<ReadOnlyMemory<byte>> GetRangeAsync(
-            Signer user, string bucket, string key, int from, int length, CancellationToken cancel)
+            AccessKeyOwner user, string bucket, string key, int from, int length, CancellationToken cancel)
             => throw new NotSupportedException();
 
         public Task<bool> PutAsync(
-            Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+            AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
             CancellationToken cancel) => throw new NotSupportedException();
 
         public Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-            Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+            AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel)
             => throw new NotSupportedException();
 
-        public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+        public Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel)
             => throw new NotSupportedException();
     }
 }

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox;
 using QuilActors.Sandbox.Volumes;

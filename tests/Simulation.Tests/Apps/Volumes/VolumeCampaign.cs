@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using QuilActors.Actors.Apps;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Sandbox.Volumes;
 using QuilActors.TestKit.Sim;

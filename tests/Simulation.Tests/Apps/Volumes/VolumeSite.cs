@@ -1,6 +1,6 @@
 using QuilActors.Actors.Apps;
-using QuilActors.Actors.Os;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Actors.Files;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 using QuilActors.Sandbox;

@@ -1,5 +1,4 @@
 using QuilActors.Actors.Audit;
-using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms.Chat;
 using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;

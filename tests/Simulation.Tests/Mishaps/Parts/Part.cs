@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;
 

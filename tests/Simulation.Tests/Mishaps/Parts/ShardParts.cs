@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Actors;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Files;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Durability;

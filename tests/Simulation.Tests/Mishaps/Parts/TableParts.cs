@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Certificates;
 using QuilActors.Protocols.Services.Keys;

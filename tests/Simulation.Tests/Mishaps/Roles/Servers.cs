@@ -1,9 +1,9 @@
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Joining;
 using QuilActors.Simulation.Tests.Joining;
@@ -79,8 +79,8 @@ sealed class Servers(Role role)
         });
         await role.Clients.InsistAsync($"{server.Node} becomes a member", async () =>
         {
-            var standing = await AskAsync(server.Node, new SetAim(MemberAim.Member));
-            if (standing is not MemberStanding { State: MemberState.Active, WaitsFor: null })
+            var standing = await AskAsync(server.Node, new SetDesiredMembership(DesiredMembership.Member));
+            if (standing is not MembershipStatus { State: MemberState.Active, WaitsFor: null })
                 throw Part.Failure(standing);
         });
     }
@@ -92,7 +92,7 @@ sealed class Servers(Role role)
     });
 
     public async Task<ulong> HeadAsync(SimNode node)
-        => (await AskAsync(node, GetMembers.Instance) as MemberStanding)?.Head ?? 0;
+        => (await AskAsync(node, GetMembers.Instance) as MembershipStatus)?.Head ?? 0;
 
     /// <summary>Waits until no running member has the frames that follow the present head.</summary>
     /// <param name="mayStop">Whether the wait also ends if they make no more frames.</param>

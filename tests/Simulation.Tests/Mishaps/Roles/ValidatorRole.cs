@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors;
-using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Validating;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;

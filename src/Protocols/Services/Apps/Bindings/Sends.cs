@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Mqtt;
 using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Services.Apps;

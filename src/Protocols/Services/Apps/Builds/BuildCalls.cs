@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Turns the branches of a repository into builds. Only a listing decides what is built, so a webhook that is

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Protocols.Services.Apps;
 

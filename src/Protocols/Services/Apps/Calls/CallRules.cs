@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The rules for links: snapshots that have a <see cref="SnapshotRow.Source"/> instead of objects. Lists are

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 

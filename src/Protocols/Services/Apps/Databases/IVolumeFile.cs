@@ -44,7 +44,7 @@ interface IVolumeFile : IDatabaseFile
     /// <summary>Replaces a folder with the content of a tar file, which may be compressed with gzip. Only for a
     /// temporary copy, which a failure leaves incomplete.</summary>
     /// <param name="folder">Empty for the whole volume.</param>
-    /// <exception cref="Os.Services.Refusal">The archive is invalid or too large.</exception>
+    /// <exception cref="Refusal">The archive is invalid or too large.</exception>
     Task ImportAsync(string folder, Stream tar);
 
     /// <summary>Writes a folder as a tar file, with an empty NAME.lost for each lost file. Only for a temporary copy.

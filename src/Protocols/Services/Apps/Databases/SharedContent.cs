@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Starts the instances of Lambda functions that have a <see cref="FunctionEngine"/>. Each method throws a

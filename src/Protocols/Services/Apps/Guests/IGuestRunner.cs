@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Runs guests: in a sandboxed child process on a real node, and as C# handlers in a simulation. Thread-safe.

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 

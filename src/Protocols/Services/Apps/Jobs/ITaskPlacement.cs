@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Where the tasks of a job run. Each place has its own signal and slots. Sent by number.</summary>

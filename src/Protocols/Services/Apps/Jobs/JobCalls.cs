@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A page of a job's objects. The first one creates the job, and the last one starts it.</summary>

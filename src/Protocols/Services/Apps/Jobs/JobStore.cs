@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Ledger.Deals;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Files.Objects;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Translates a function's configuration into an app manifest.</summary>

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Reads the ways in which Lambda clients name a function, and defines Lambda's error codes.</summary>

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The services that <c>--with</c>, or <c>with</c> in app.conf, puts beside an app's own processes.</summary>

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -48,7 +48,7 @@ sealed class DeployedApp
     public IReadOnlyDictionary<string, string>? AwsVariables { get; init; }
 
     /// <summary>The user as whom the app acts.</summary>
-    public required Signer User { get; init; }
+    public required AccessKeyOwner User { get; init; }
 
     /// <summary>A receipt is verified with only the version's own variables.</summary>
     public AppProgram Program => field ??= new(Manifest, Manifest.HasReceipts ? Secrets

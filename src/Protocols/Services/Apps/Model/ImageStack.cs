@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Decides how an app of one image runs, whatever the image's source: as a stack if it keeps folders or has

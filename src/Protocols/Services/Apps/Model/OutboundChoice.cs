@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The values of <c>--outbound</c>, which overrides app.conf until it is withdrawn.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 

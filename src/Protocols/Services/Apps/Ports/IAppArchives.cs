@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Streams stored files that are too large for memory, such as the archives of a process app. Thread-safe.

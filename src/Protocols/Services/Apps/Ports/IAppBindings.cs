@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Performs host calls to buckets, queues, topics, graphs, keys and the outbound network. Thread-safe.

@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -14,7 +13,7 @@ interface IAppObjects
     /// <summary>The error code of a read for which no reachable replica has an intact block.</summary>
     const string Unreadable = "InternalError";
 
-    static Signer Root { get; } = Signer.Root("");
+    static AccessKeyOwner Root { get; } = AccessKeyOwner.Root("");
 
     /// <summary>Whether members store the objects for this machine, which then cannot write segments.</summary>
     bool IsOfHost => false;
@@ -22,28 +21,28 @@ interface IAppObjects
     /// <param name="allocate">Supplies a buffer of at least the given size for the content.</param>
     /// <returns>Null if the bucket has no such key.</returns>
     Task<AppObject?> GetAsync(
-        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel,
+        AccessKeyOwner user, string bucket, string key, int bytesMax, CancellationToken cancel,
         Func<int, byte[]>? allocate = null);
 
     /// <summary>Reads only the blocks of a range.</summary>
     /// <returns>Empty if the object lacks that range, or this store reads only whole objects.</returns>
     Task<ReadOnlyMemory<byte>> GetRangeAsync(
-        Signer user, string bucket, string key, int from, int length, CancellationToken cancel)
+        AccessKeyOwner user, string bucket, string key, int from, int length, CancellationToken cancel)
         => Task.FromResult(ReadOnlyMemory<byte>.Empty);
 
     /// <remarks>The content is not read once the task has ended, so the caller may reuse its buffer.</remarks>
     /// <returns>False if the key exists and <paramref name="onlyIfAbsent"/> is set.</returns>
     Task<bool> PutAsync(
-        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        AccessKeyOwner user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
         CancellationToken cancel);
 
     /// <summary>Lists up to 1,000 objects in the order of their keys. An empty list marks the end.</summary>
     /// <param name="after">The last key of the previous page.</param>
     Task<IReadOnlyList<AppObjectInfo>> ListAsync(
-        Signer user, string bucket, string prefix, string? after, CancellationToken cancel);
+        AccessKeyOwner user, string bucket, string prefix, string? after, CancellationToken cancel);
 
     /// <summary>Succeeds also if there is no such key.</summary>
-    Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel);
+    Task DeleteAsync(AccessKeyOwner user, string bucket, string key, CancellationToken cancel);
 }
 
 sealed record AppObjectInfo(string Key, string ETag, long Size)

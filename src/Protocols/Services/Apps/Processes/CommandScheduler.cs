@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Schedules;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Alerts;
 using QuilActors.Protocols.Wire;
 

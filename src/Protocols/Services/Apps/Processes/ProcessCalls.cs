@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

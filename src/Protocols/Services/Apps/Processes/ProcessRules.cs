@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;

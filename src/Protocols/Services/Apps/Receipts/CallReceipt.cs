@@ -1,5 +1,4 @@
 using System.Text.Json;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 

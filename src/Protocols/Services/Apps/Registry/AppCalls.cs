@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -33,7 +32,7 @@ static class AppCalls
     public static Call Describe(string name) => Of(nameof(Describe), new() { ["Name"] = name }).Idempotent();
 
     /// <summary>Tries a deploy without changing anything. See <see cref="ReadCheck"/>.</summary>
-    public static Call Check(AppManifest manifest, Signer? user = null, DeployOptions? options = null)
+    public static Call Check(AppManifest manifest, AccessKeyOwner? user = null, DeployOptions? options = null)
         => Deploy(manifest, user, options).Idempotent() with { Action = nameof(Check) };
 
     /// <summary>The response is the <see cref="PoolFit"/> of the pool in which a deploy would run.</summary>
@@ -45,7 +44,7 @@ static class AppCalls
     /// </summary>
     /// <param name="lease">The <see cref="UploadLease"/> of its files, which also makes the call idempotent.</param>
     public static Call Deploy(
-        AppManifest manifest, Signer? user = null, DeployOptions? options = null, long? lease = null)
+        AppManifest manifest, AccessKeyOwner? user = null, DeployOptions? options = null, long? lease = null)
         => Of(nameof(Deploy), new()
         {
             ["Manifest"] = RegistryJson.ToNode(manifest),
@@ -55,15 +54,16 @@ static class AppCalls
         }, user).Idempotent(lease is not null);
 
     /// <param name="version">Null for the one that the live version replaced.</param>
-    public static Call Rollback(string name, int? version = null, Signer? user = null, long? expectedRevision = null)
+    public static Call Rollback(
+        string name, int? version = null, AccessKeyOwner? user = null, long? expectedRevision = null)
         => Of(nameof(Rollback),
             new() { ["Name"] = name, ["Version"] = version, ["Revision"] = expectedRevision }, user);
 
-    public static Call SetDisabled(string name, bool isDisabled, Signer? user = null)
+    public static Call SetDisabled(string name, bool isDisabled, AccessKeyOwner? user = null)
         => Of(nameof(SetDisabled), new() { ["Name"] = name, ["IsDisabled"] = isDisabled }, user);
 
     /// <param name="value">Null removes the secret.</param>
-    public static Call SetSecret(string name, string secret, string? value, Signer? user = null)
+    public static Call SetSecret(string name, string secret, string? value, AccessKeyOwner? user = null)
         => Of(nameof(SetSecret), new() { ["Name"] = name, ["Secret"] = secret, ["Value"] = value }, user);
 
     /// <summary>Adds or replaces several secrets, with one rollout.</summary>
@@ -87,7 +87,7 @@ static class AppCalls
     /// <summary>Lets the next deploys of a branch have all that their files ask for.</summary>
     public static Call Unseal(string name) => Of(nameof(Unseal), new() { ["Name"] = name });
 
-    public static Call Remove(string name, bool withData, Signer? user = null)
+    public static Call Remove(string name, bool withData, AccessKeyOwner? user = null)
         => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData }, user);
 
     public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(answer.Open());
@@ -108,7 +108,7 @@ static class AppCalls
 
     public static T Read<T>(Answer answer) => RegistryJson.From<T>(answer.Open());
 
-    static Call Of(string action, JsonObject input, Signer? user = null)
+    static Call Of(string action, JsonObject input, AccessKeyOwner? user = null)
         => Call.Of(Service, action, input.Tidy()) with
         {
             User = user?.User ?? Call.Root,

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Keeps previews and branches closed at every deploy, and removes what builds leave with their app.</summary>

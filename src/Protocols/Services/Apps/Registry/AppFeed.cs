@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -86,7 +84,7 @@ static class AppFeed
             ["Commit"] = version.Commit,
             ["Branch"] = version.Origin?.Branch,
             ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
-            ["User"] = Signer.Write(principal, ""),
+            ["User"] = AccessKeyOwner.Write(principal, ""),
         };
     }
 
@@ -110,7 +108,7 @@ static class AppFeed
             AwsVariables = output[nameof(DeployedApp.AwsVariables)] is { } given
                 ? RegistryJson.From<Dictionary<string, string>>(given) : null,
             SourceVariables = GeneratedVariables.OfSource((string?)output["Commit"], (string?)output["Branch"]),
-            User = Signer.Read(output["User"]!.AsObject())
+            User = AccessKeyOwner.Read(output["User"]!.AsObject())
                 .From("", RequestContext.Internal with { AppVersion = app.Version }, null),
         };
     }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -19,9 +18,9 @@ static class AppKeys
         var host = key.Host is { } start ? HostRows.FindByStart(tx, start) : null;
         if (key.Host is not null && (host is null || !HostRoles.IsInPool(app, ProcessRows.Plan(tx, app.Serial), host)))
             return [];
-        var signer = Signer.Write(principal, key.SecretIn(tx.Account, host?.Key));
-        signer[nameof(Signer.IsOfHost)] = host is not null;
-        signer[nameof(Signer.AppVersion)] = key.Version;
+        var signer = AccessKeyOwner.Write(principal, key.SecretIn(tx.Account, host?.Key));
+        signer[nameof(AccessKeyOwner.IsOfHost)] = host is not null;
+        signer[nameof(AccessKeyOwner.AppVersion)] = key.Version;
         return signer;
     }
 

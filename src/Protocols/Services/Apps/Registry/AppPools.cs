@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>How the hosts of a pool suit a version. A host that has not reported yet counts as able.</summary>

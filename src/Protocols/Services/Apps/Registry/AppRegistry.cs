@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Keys;
 
@@ -50,7 +48,7 @@ static class AppRights
 
     /// <summary>Checks that the policy of a bucket denies the deployer nothing that the app could do there.</summary>
     public static void RequireNotDenied(
-        Signer deployer, AppManifest manifest, Account account, string bucket, BucketPolicy policy)
+        AccessKeyOwner deployer, AppManifest manifest, Account account, string bucket, BucketPolicy policy)
     {
         if (deployer.User == Call.Root)
             return;

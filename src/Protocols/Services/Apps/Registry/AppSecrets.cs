@@ -1,6 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -94,7 +92,7 @@ static class AppSecrets
     }
 
     /// <inheritdoc cref="RequireUsable"/>
-    public static void RequireReader(Signer user, Account account, string app)
+    public static void RequireReader(AccessKeyOwner user, Account account, string app)
     {
         if (user.Denial(ReadAction, ArnOf(account, app)) is { } denial)
             throw new Refusal(Refusal.Denied, denial);

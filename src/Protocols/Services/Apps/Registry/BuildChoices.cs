@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Lets builds and local deploys of one app take turns, with the flags of whichever was last.</summary>

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -24,12 +22,12 @@ static class EarlierSiteFeed
             ["Site"] = RegistryJson.ToNode(one.Site),
             ["Until"] = one.Retired + LifetimeMs,
             ["User"] = one is { Site.Bucket: not null, Policy: { } own }
-                ? Signer.Write(Principals.OfApp(user, own), "") : null,
+                ? AccessKeyOwner.Write(Principals.OfApp(user, own), "") : null,
         });
 
     public static EarlierSite Read(JsonNode? json) => new(
         RegistryJson.From<AppSite>(json!["Site"]), (long)json["Until"]!,
-        json["User"] is JsonObject user ? Signer.Read(user).From("", RequestContext.Internal, null) : null);
+        json["User"] is JsonObject user ? AccessKeyOwner.Read(user).From("", RequestContext.Internal, null) : null);
 
     /// <summary>Whether an earlier site may have files that are not for the live version's visitors: it was private,
     /// its code guarded a route that is gone, or its prefix has been narrowed.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Protocols.Services.Apps;
 

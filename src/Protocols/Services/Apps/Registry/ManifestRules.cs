@@ -1,7 +1,6 @@
 using System.Text.Json;
-using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Schedules;
-using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Protocols.Services.Apps;
 

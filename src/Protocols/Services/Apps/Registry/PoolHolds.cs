@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Keeps histories that share objects in one pool, since a host reads all that its apps hold.</summary>

@@ -1,5 +1,4 @@
 using System.Net;
-using QuilActors.Protocols.Os.Services;
 using static QuilActors.Protocols.Services.Apps.ManifestRules;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Apps;

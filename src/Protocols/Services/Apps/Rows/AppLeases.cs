@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The fencing token of each app's database. Every opening of the database takes a new one. It is revoked when

@@ -1,5 +1,4 @@
-using QuilActors.Protocols.Os.Services;
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;

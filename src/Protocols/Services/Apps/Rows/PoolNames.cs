@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The names of pools. A pool exists for as long as a host, an invitation or an app names it.</summary>

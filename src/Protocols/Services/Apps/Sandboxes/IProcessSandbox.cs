@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Runs ordinary programs: under bubblewrap on a real node, and as C# handlers in a simulation. Thread-safe.

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 

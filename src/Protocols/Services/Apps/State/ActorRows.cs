@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Os.Services;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Exists for each app that has actor rows.</summary>

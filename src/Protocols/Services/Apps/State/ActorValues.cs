@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Unicode;
-using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 

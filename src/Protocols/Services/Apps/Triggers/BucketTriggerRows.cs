@@ -1,5 +1,4 @@
 using System.Text;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Services.Apps;

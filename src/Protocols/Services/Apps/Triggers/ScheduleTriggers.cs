@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
-using QuilActors.Protocols.Os.Schedules;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Queues;
+using QuilActors.Protocols.Services.Schedules;
 
 namespace QuilActors.Protocols.Services.Apps;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Services.Apps;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Services.Schedules;
