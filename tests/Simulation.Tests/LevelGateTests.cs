@@ -86,6 +86,23 @@ public sealed class LevelGateTests : IDisposable
     }
 
     [Fact]
+    public void A_peer_cannot_make_more_than_a_mebibyte_wait()
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            _nets[Other].Tell(PeerProtocols.Logs.Request(_identities[Current].PeerId, new byte[400 << 10], Patience),
+                _handlers[Other]);
+        }
+        _world.Run(3 * Second);
+        Assert.Single(_seen[Other].OfType<RequestFailed>());
+
+        Announce(ChainLevel.Floor);
+        _world.Run(Second);
+
+        Assert.Equal([PeerProtocols.Logs.Id, PeerProtocols.Logs.Id], Received(Current));
+    }
+
+    [Fact]
     public void A_level_that_is_announced_after_the_wait_still_counts()
     {
         _world.Run(Patience);

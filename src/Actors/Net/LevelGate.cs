@@ -8,10 +8,12 @@ sealed class LevelGate(NetSettings settings)
 {
     public const string TooOld = "the peer runs a release that is too old for this one";
 
-    const int HeldMax = 1024;
+    /// <summary>A peer that resets a stream frees its other budgets, although the message stays here.</summary>
+    const int HeldMax = 1024, InboundBytesMax = 1 << 20;
 
     /// <summary>Null once the wait has ended.</summary>
     List<object>? _held = [];
+    int _inboundBytes;
 
     public bool IsOpen { get; private set; } = settings.MemberLevel == ChainLevel.Initial;
 
@@ -23,10 +25,11 @@ sealed class LevelGate(NetSettings settings)
     public bool Delays(string protocolId) => Blocks(protocolId) && _held is { Count: < HeldMax };
 
     /// <returns>False if the message is to be handled or refused now.</returns>
-    public bool TryHold(string protocolId, object message)
+    public bool TryHold(string protocolId, object message, int inboundBytes = 0)
     {
-        if (!Delays(protocolId))
+        if (!Delays(protocolId) || inboundBytes > InboundBytesMax - _inboundBytes)
             return false;
+        _inboundBytes += inboundBytes;
         _held!.Add(message);
         return true;
     }

@@ -79,8 +79,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
         Receive<InboundRequest>(OnInboundRequest);
         Receive<ResponseLate>(_ => OnResponseLate());
         Receive<InboundFrame>(OnInboundFrame);
-        Receive<InboundChannelEnded>(ended => ended.Protocol.Handler.Tell(
-            new ChannelClosed(_peer, ended.Protocol.Id, Outbound: false, ended.Reason)));
+        Receive<InboundChannelEnded>(OnInboundChannelEnded);
         Receive<OpenChannel>(OnOpenChannel);
         Receive<ChannelReady>(OnChannelReady);
         Receive<ChannelWritable>(writable => Pump(writable.Channel));
@@ -303,6 +302,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
             if (message is HeldRequest held) SendHeld(held.Number, held.Request);
             else if (message is InboundRequest request) OnInboundRequest(request);
             else if (message is InboundFrame frame) OnInboundFrame(frame);
+            else if (message is InboundChannelEnded ended) OnInboundChannelEnded(ended);
             else OnOpenChannel((OpenChannel)message);
         }
     }
@@ -465,7 +465,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
 
     void OnInboundRequest(InboundRequest request)
     {
-        if (_gate.TryHold(request.Protocol.Id, request))
+        if (_gate.TryHold(request.Protocol.Id, request, request.Payload.Length))
             return;
         // The peer may have been revoked since it opened the stream.
         if (RefusalOf(request.Protocol.Id) is { } refusal)
@@ -509,7 +509,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
 
     void OnInboundFrame(InboundFrame inbound)
     {
-        if (_gate.TryHold(inbound.Protocol.Id, inbound))
+        if (_gate.TryHold(inbound.Protocol.Id, inbound, inbound.Frame.Length))
             return;
         if (RefusalOf(inbound.Protocol.Id) is { } refusal)
         {
@@ -529,6 +529,12 @@ sealed class PeerSession : ReceiveActor, IWithTimers, IInspectable, IDisposable,
             Stream = inbound.Stream,
             CreditBytes = inbound.Credit,
         });
+    }
+
+    void OnInboundChannelEnded(InboundChannelEnded ended)
+    {
+        if (!_gate.TryHold(ended.Protocol.Id, ended))
+            ended.Protocol.Handler.Tell(new ChannelClosed(_peer, ended.Protocol.Id, Outbound: false, ended.Reason));
     }
 
     void OnOpenChannel(OpenChannel open)
