@@ -64,6 +64,8 @@ sealed class RequestExecutor(
             return;
         var tx = Begin(null);
         tx.Put(TableTransaction.LevelKey, (long)_level);
+        if (stored < ChainLevel.Floor)
+            DatabaseRetention.BeginGrace(tx);
         Commit(tx, static _ => { });
     }
 

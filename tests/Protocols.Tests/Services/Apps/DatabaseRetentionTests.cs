@@ -197,6 +197,26 @@ public sealed class DatabaseRetentionTests
     }
 
     [Fact]
+    public void The_default_limit_waits_for_seven_days_in_a_table_from_below_the_floor()
+    {
+        Write(Create("shop"), withSnapshot: true, logMiB: 2_000);
+        Run(tx =>
+        {
+            DatabaseRetention.BeginGrace(tx);
+            return true;
+        });
+        Collect();
+        _now += 6 * Day;
+        Write("shop", withSnapshot: true, logMiB: 2_000);
+        Collect();
+        Assert.Null(Shortness);
+
+        _now += Day;
+        Collect();
+        Assert.Equal(ExpiryCause.Limit, Shortness);
+    }
+
+    [Fact]
     public void A_history_is_short_from_an_early_expiry_until_it_has_seven_days_again_or_is_pruned()
     {
         Write(Create("shop"), withSnapshot: true, logMiB: 2_000);

@@ -13,6 +13,9 @@ static class DatabaseRetention
     public const long LastSequence = 1L << 47;
     public const long HistoryMs = 7 * 86_400_000;
 
+    /// <summary>The row with the end of the <see cref="BeginGrace">grace</see>; 0 until it first applies.</summary>
+    const string GraceKey = "history-grace";
+
     /// <summary>For this long, the size limit spares the state that an import or a restore has replaced.</summary>
     const long UndoMs = 86_400_000;
 
@@ -40,6 +43,14 @@ static class DatabaseRetention
         static long PrunedTo(byte[] row) => JsonSerializer.Deserialize(row, DatabaseJson.Default.DatabaseRow)!.PrunedTo;
     }
 
+    /// <summary>For a table from below the floor, whose histories may have had no limit. The default one then waits
+    /// for seven days, in which the operator can raise it.</summary>
+    public static void BeginGrace(TableTransaction tx)
+    {
+        if (tx.Rows.CountUnder(DatabaseRows.Prefix) > 0)
+            tx.Put(GraceKey, 0L);
+    }
+
     /// <summary>Does one bounded step.</summary>
     /// <param name="app">Null if none uses the history, which then does not grow and expires only by age.</param>
     /// <returns>Whether it changed anything.</returns>
@@ -59,6 +70,7 @@ static class DatabaseRetention
         var own = HistorySize.Of(database, snapshots, app);
         var size = own.Within(tx.Disks, database, expiredBytes, snapshots[^1]);
         var isOverLimit = app is not null && size.Bytes > size.Limit
+            && (size.Limit < own.Limit || app.Limits.HistoryBytes is not null || !IsInGrace(tx))
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
         if (!IsOlder(tx, id, successor, HistoryMs))
@@ -158,6 +170,13 @@ static class DatabaseRetention
         tx.Discard(ClockSteps.PrefixOf(database.Id));
         tx.Discard(HistoryReads.PrefixOf(database.Id));
         OnAlarm(tx, TableTransaction.Sorted(database.Id));
+    }
+
+    static bool IsInGrace(TableTransaction tx)
+    {
+        if (tx[GraceKey] is not null && tx.Get<long>(GraceKey) == 0)
+            tx.Put(GraceKey, tx.Now + HistoryMs);
+        return tx.Now < tx.Get<long>(GraceKey);
     }
 
     /// <summary>A snapshot that was dated by a clock that is behind is as young as the positions before it.</summary>
