@@ -10,7 +10,7 @@ public sealed partial class HostLockTests
         // Many tasks write frames to one byte stream, and wait for their responses.
         "CallChannel",
         // It paces the byte streams of content and of AWS requests, each on its own thread.
-        "SharedBucket",
+        "SharedRateLimiter",
         // They count a connection's new streams before those cost a message, which bounds the mailboxes.
         "HostAcceptor", "HostLink",
         // The host's end of a byte stream: its reader sets the flags that callers read.

@@ -56,7 +56,7 @@ public sealed partial class LevelTests
         => Assert.Equal(isFound, ReleaseInComment.IsMatch(line));
 
     [GeneratedRegex("""
-        ChainLevel\.(Stripes | Transactions | Deployments | Market | Safety | Resilience | Longevity | Integrity)\b
+        ChainLevel\.(Stripes | Market | Safety | Resilience | Longevity | Integrity)\b
         """, RegexOptions.IgnorePatternWhitespace)]
     static partial Regex OldLevel { get; }
 

@@ -29,7 +29,7 @@ public sealed partial class LoopTests
         ]),
         ("It waits for the lock of a file, or limits how long one is held.",
         [
-            "NodeCredentials.LockFile", "OrderFile.LockAsync", "SendMarks.EnterAsync", "WalIndex.Poll",
+            "NodeCredentials.LockFile", "OrderFile.LockAsync", "InterruptedOrders.EnterAsync", "WalIndex.Poll",
             "WalIndex.TrySetBarrier",
         ]),
         ("It serves a socket or a pipe, which actors must not know.",

@@ -14,7 +14,7 @@ sealed class AwsQuota(ActorSystem system, SlotGate shared, string pool, Action o
     const int RequestCost = 32 << 10;
 
     readonly SlotGate _own = new(system, HostLimits.AwsOfHost);
-    readonly SharedBucket _bytes = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
+    readonly SharedRateLimiter _bytes = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
 
     public ValueTask PaceAsync(long bytes)
         => HostSlots.PauseAsync(system, _bytes.Take(bytes, system.Scheduler.MonotonicClock));

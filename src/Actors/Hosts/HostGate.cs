@@ -85,7 +85,7 @@ sealed class HostGate(IActorRef os, IAppObjects objects, Func<int, byte[]> rando
     {
         var (bytes, after) = (0L, (string?)null);
         while (await objects.ListAsync(IAppObjects.Root, AppNames.Bucket, prefix, after, cancel) is [.., var last] page)
-            (bytes, after) = (bytes + page.Sum(static one => HostUploads.CostOf(one.Size)), last.Key);
+            (bytes, after) = (bytes + page.Sum(static one => HostUploadBudget.CostOf(one.Size)), last.Key);
         return bytes;
     }
 

@@ -15,7 +15,7 @@ sealed class HostSlots(HostServices services, HostRow host, Action onThrottled)
     readonly SlotGate _calls = new(services.System, HostLimits.CallsOfHost);
     readonly SlotGate _scans = new(services.System, HostLimits.ScansOfHost);
     readonly SlotGate _transfers = new(services.System, HostLimits.TransfersOfHost);
-    readonly SharedBucket _content = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
+    readonly SharedRateLimiter _content = new(HostLimits.ContentBytesPerSecond, HostLimits.ContentBytesPerSecond / 4);
 
     public AwsQuota Aws { get; } = new(services.System, services.Aws, host.Pool, onThrottled);
 

@@ -251,9 +251,9 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IRequest
         var all = apps.Directory.All();
         apps.DataBytes = all.Where(static app => app.Manifest.Process is not null)
             .ToDictionary(static app => app.Name, app => app.Pool is null
-                ? DatabaseRows.WorkingBytesOf(rows, app.Name) : HostUploads.WorkingBytesOf(rows, app.Name));
+                ? DatabaseRows.WorkingBytesOf(rows, app.Name) : HostUploadBudget.WorkingBytesOf(rows, app.Name));
         apps.ReceivedBytes = all.Where(static app => app.Pool is not null)
-            .ToDictionary(static app => app.Name, app => HostUploads.ReceivedBytesOf(rows, app.Name));
+            .ToDictionary(static app => app.Name, app => HostUploadBudget.ReceivedBytesOf(rows, app.Name));
         apps.FootprintBytes = AppFootprint.OfFailover(all, name => apps.DataBytes[name]);
         apps.ShortHistories = [.. all.Where(static app => app.Manifest.Process is { IsStateful: true })
             .Select(app => ShortHistory.Find(rows, app.Name)).OfType<ShortHistory>()];

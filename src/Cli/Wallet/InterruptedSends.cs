@@ -16,12 +16,12 @@ sealed class InterruptedSends(WalletSession session)
     /// <summary>For so long, the same command counts as a repetition of an interrupted one.</summary>
     static readonly TimeSpan RepeatWindow = TimeSpan.FromDays(1);
 
-    readonly SendMarks _marks = new(session.Wallet);
+    readonly InterruptedOrders _marks = new(session.Wallet);
 
     /// <summary>Whether an earlier command has placed this payment, and has reported neither outcome.</summary>
     public static async Task<bool> HasUnreportedAsync(WalletFolder wallet, OrderGoal goal)
         => (await WalletLink.ReadAsync(wallet)).Orders
-            .Any(order => Repeats(goal, order) && !new SendMarks(wallet).IsReported(order.Id));
+            .Any(order => Repeats(goal, order) && !new InterruptedOrders(wallet).IsReported(order.Id));
 
     public static bool IsRecent(TrackedOrder order) => MarketVisit.Now - order.Placed < RepeatWindow;
 

@@ -32,7 +32,7 @@ sealed class WalletSession(CliContext context, ParseResult parsed, WalletFolder 
     public static async Task<bool> RenewAsync(WalletFolder wallet, string source, CancellationToken cancel)
     {
         var file = await MarketSource.ReadAsync(source, cancel);
-        using (await new SendMarks(wallet).EnterAsync(cancel))
+        using (await new InterruptedOrders(wallet).EnterAsync(cancel))
             return wallet.Renew(file, MarketSource.Resolve(source));
     }
 

@@ -34,7 +34,8 @@ static class MarketJobs
         if (new WorkerChoice(read.Value.Offers, OfferAddresses.Of(market.File), command, engine).Problem is { } problem)
             throw new Refusal(AppCalls.Conflict, problem);
         return await market.Client.AccountAsync(market.Account) is { Value: { } position }
-            ? new FreeMoney(position, market.File.Terms, market.BudgetUnits).WarningFor(command.Market!.Budget) : null;
+            ? new LockableEscrow(position, market.File.Terms, market.BudgetUnits).WarningFor(command.Market!.Budget)
+            : null;
     }
 
     public static JobMarketView? ViewOf(JobRow job)

@@ -12,13 +12,8 @@ static class ChainLevel
     /// <summary>Proofs in turns, stripes on holders, and recovery points.</summary>
     public const int Stripes = 2;
 
-    /// <summary>Graph transactions.</summary>
-    public const int Transactions = 3;
-
-    /// <summary>Roles, policies with conditions, shared uploads, and the other extended formats of services.</summary>
-    public const int Deployments = 3;
-
-    /// <summary>Deals on the chain, the open storage market, and the salt of the <see cref="FrameBeacon"/>.</summary>
+    /// <summary>Deals on the chain, the open storage market, and the salt of the <see cref="FrameBeacon"/>. Level 3 has
+    /// no rules for the chain.</summary>
     public const int Market = 4;
 
     /// <summary>Further condition keys, and the extended records of recovery points, credentials and apps.</summary>

@@ -119,7 +119,7 @@ public sealed class HostGateTests : VirtualTest
 
         Await(() => _gate.PutAsync(Host, prefix + "0001", new byte[200], default));
 
-        Assert.Equal(HostUploads.CostOf(100) + HostUploads.CostOf(200),
+        Assert.Equal(HostUploadBudget.CostOf(100) + HostUploadBudget.CostOf(200),
             _world.Transact(tx => tx.Get<UploadRow>(key))!.Bytes);
     }
 

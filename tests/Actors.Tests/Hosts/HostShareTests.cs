@@ -86,7 +86,7 @@ public sealed class HostShareTests : VirtualTest
 
         Assert.Equal(GiB, Counted());
 
-        long Counted() => world.Transact(tx => HostUploads.WorkingBytesOf(tx, HostedWorld.Notes));
+        long Counted() => world.Transact(tx => HostUploadBudget.WorkingBytesOf(tx, HostedWorld.Notes));
     }
 
     [Fact]

@@ -93,7 +93,7 @@ public sealed class WalletNetworkTests : IAsyncLifetime
         Assert.Equal(ExitCode.Timeout, (await user.RunAsync($"wallet send {payee} 1")).Exit);
         Assert.Equal(ExitCode.Unavailable, (await user.RunAsync($"wallet send {payee} 2")).Exit);
         wallet.Renew(file, Market);
-        var marks = new SendMarks(wallet);
+        var marks = new InterruptedOrders(wallet);
         using (marks.TryTake(1))
         {
             marks.SetContinued(1);

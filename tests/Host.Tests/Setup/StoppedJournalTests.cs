@@ -43,6 +43,6 @@ public sealed class StoppedJournalTests : IDisposable
             Assert.All(await journal.CheckAsync(default).ToListAsync(), check => Assert.Empty(check.Faults));
             Assert.Equal(2, await journal.ExportAsync(null, default).CountAsync());
         }
-        Assert.Equal([settings.Node.KeyFile], Directory.GetFiles(_folder));
+        Assert.Equal(["encryption.state", "node.key"], Directory.GetFiles(_folder).Select(Path.GetFileName).Order());
     }
 }

@@ -73,8 +73,8 @@ sealed record GetShardLogState;
 /// <param name="OpenWrites">This node's writes in flight.</param>
 sealed record ShardLogState(VersionVector Versions, VersionVector Past, int OpenWrites);
 
-/// <summary>A page of a new shard's base; see <see cref="MigrationRules"/>. Answer: <see cref="MigrationAck"/>, for the
-/// last page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
+/// <summary>A page of a new shard's base; see <see cref="ReshardingRules"/>. Answer: <see cref="MigrationAck"/>, for
+/// the last page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
 /// <param name="Number">The page number; 0 restarts the transfer.</param>
 sealed record InstallBasePage(uint Number, ShardSnapshot Page, bool IsLast);
 

@@ -115,7 +115,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     LogTips Tips => new([.. _replica.Ends]);
 
-    bool LacksBase => _placement.Generation > 0 && !MigrationRules.HasBase(_replica.Versions);
+    bool LacksBase => _placement.Generation > 0 && !ReshardingRules.HasBase(_replica.Versions);
 
     // A replay for inspection must leave the files of the running shard alone.
     static ShardSettings Isolated(ShardSettings settings)
@@ -340,7 +340,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // could resurrect removed atoms.
     bool AreOutlived(List<Batch> batches, Bytes32 from)
         => batches.Exists(static batch => batch.Carries) && !_members.Contains(from)
-            && MigrationRules.IsOutlived(_replica.Past);
+            && ReshardingRules.IsOutlived(_replica.Past);
 
     // Journals and applies the batches that still continue the log, then calls back.
     void Take(IReadOnlyList<Batch> batches, Action<BatchStanding> then)
@@ -464,7 +464,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             // The first entry of a new shard may need this node's signature, and that needs the base.
             if (LacksBase || _compactor.Newest?.Cut[message.Pull.Author] >= message.Pull.From)
                 _replication.CopySnapshot(
-                    message.Pull, _compactor.Newest, NewReceiver(_compactor.Newest?.Cut ?? MigrationRules.Base));
+                    message.Pull, _compactor.Newest, NewReceiver(_compactor.Newest?.Cut ?? ReshardingRules.Base));
             else
                 OnCopied(new SnapshotCopied(message.Pull, null, null));
             return;

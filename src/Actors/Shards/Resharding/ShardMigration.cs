@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Shards;
 sealed class ReshardingException(string message) : Exception(message);
 
 /// <summary>The data migration of resharding: fills a node's new shards from its old ones, page by page; see
-/// <see cref="MigrationRules"/>. Every step is idempotent. Calls must not overlap.</summary>
+/// <see cref="ReshardingRules"/>. Every step is idempotent. Calls must not overlap.</summary>
 /// <param name="lastCuts">The cuts of the old shards' last entries; null if the chain no longer has them. Nothing is
 /// migrated then: the new shards fetch snapshots from other members, as on a new member.</param>
 sealed class ShardMigration(
@@ -34,7 +34,7 @@ sealed class ShardMigration(
             var lacking = new List<uint>();
             foreach (var heir in heirs)
             {
-                if (!MigrationRules.HasBase((await LogStateAsync(heir)).Versions))
+                if (!ReshardingRules.HasBase((await LogStateAsync(heir)).Versions))
                     lacking.Add(heir);
             }
             var isHere = true;
@@ -78,7 +78,7 @@ sealed class ShardMigration(
                 begun = page.Ends.Count > 0 && page.Begun < begun ? page.Begun : begun;
                 var ops = page.Ops.ToLookup(op => to.ShardOf(op.Key.Id.Data));
                 await Task.WhenAll(heirs.Select(heir => AskAsync<MigrationAck>(heir, new InstallBasePage(number,
-                    MigrationRules.Page(new ShardName(to.App, heir), hlc, begun, ops[heir]),
+                    ReshardingRules.Page(new ShardName(to.App, heir), hlc, begun, ops[heir]),
                     IsLast: isLast && parent == parents[^1]))));
                 number++;
             }
@@ -115,7 +115,7 @@ sealed class ShardMigration(
     {
         foreach (var heir in ops.GroupBy(op => to.ShardOf(op.Key.Id.Data)))
         {
-            foreach (var part in MigrationRules.Parts(heir, rules, BatchPage.BlobsMax))
+            foreach (var part in ReshardingRules.Parts(heir, rules, BatchPage.BlobsMax))
                 await AskAsync<MigrationAck>(
                     heir.Key, new CarryOps(new ShardSnapshot([], 0, default, OpSequence.Of(part))));
         }

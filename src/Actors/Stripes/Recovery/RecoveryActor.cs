@@ -125,7 +125,7 @@ sealed class RecoveryActor : ReceiveActor
     }
 
     /// <param name="NeedsPoint">Only a new recovery point can make the phrase work with the present holders.</param>
-    sealed record Checked(PhraseStanding? Phrase, bool NeedsPoint);
+    sealed record Checked(RecoveryReadiness? Phrase, bool NeedsPoint);
 
     sealed record Update(bool IsChanged);
 

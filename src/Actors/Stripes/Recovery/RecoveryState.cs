@@ -26,7 +26,8 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
     /// <summary>Too few holders serve the last segment of the newest recovery point, or of one it extends.</summary>
     public bool IsUnreadable { get; private init; }
 
-    public PhraseStanding Phrase => new([.. Holders.Where(IsSpare).Select(static holder => holder.Key)], PhraseProblem);
+    public RecoveryReadiness Phrase
+        => new([.. Holders.Where(IsSpare).Select(static holder => holder.Key)], PhraseProblem);
 
     /// <summary>Where that segment is now; null unless these members keep it.</summary>
     SegmentLink? Last { get; init; }

@@ -28,7 +28,7 @@ sealed class HolderPoller(
 
     readonly Queue<Bytes32[]> _pages = new();
     readonly Queue<(IMarketRequest Request, MarketHead Head)> _outbox = new();
-    readonly OriginalProbe _probe = new(system, net, accounts.Options.Key);
+    readonly DuplicateHolderProbe _probe = new(system, net, accounts.Options.Key);
     HolderMarket? _market;
     TrustedCheckpoint? _stored;
     Instant _nextPoll, _nextFullPoll;

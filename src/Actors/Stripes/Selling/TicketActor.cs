@@ -16,14 +16,14 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>To /user/holder/tickets: the newest verified state, and what the bond lacks in it.</summary>
 sealed record BondRead([property: Secret] IMarketClient Client, MarketPosition Position, UInt128 NeededUnits);
 
-/// <summary>/user/holder/tickets: runs a <see cref="TicketMaker"/>, with a child for each core. It tells its parent a
-/// <see cref="HolderTicketsView"/> in each slot while it works, and at each change of state.</summary>
+/// <summary>/user/holder/tickets: runs a <see cref="TicketScheduler"/>, with a child for each core. It tells its parent
+/// a <see cref="HolderTicketsView"/> in each slot while it works, and at each change of state.</summary>
 sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
 {
     readonly HolderOptions _holder;
     readonly HolderTickets _settings;
     readonly ConsensusProfile _profile;
-    readonly TicketMaker _maker;
+    readonly TicketScheduler _maker;
     readonly Queue<IActorRef> _idle = new();
     readonly ILoggingAdapter _log = Context.GetLogger();
     BondRead? _read;
@@ -33,7 +33,7 @@ sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
     TicketActor(HolderOptions holder, ConsensusProfile profile, HolderTickets settings)
     {
         (_holder, _profile, _settings) = (holder, profile, settings);
-        _maker = new TicketMaker(holder.Key, profile, settings.Goal, settings.Cores,
+        _maker = new TicketScheduler(holder.Key, profile, settings.Goal, settings.Cores,
             NodeRandomness.Of(Context.System).Random.Next());
         On<BondRead>(read =>
         {

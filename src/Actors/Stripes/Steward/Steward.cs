@@ -59,7 +59,7 @@ sealed class Steward
         await LookAsync(orders.HasFlag(StewardOrders.Audit));
         // Without a code, nobody checks the phrase again.
         if (_survey.Catalog.Code is null && _roster.Phrase?.Problem is not null)
-            _roster.Phrase = PhraseStanding.Unchecked;
+            _roster.Phrase = RecoveryReadiness.Unchecked;
         foreach (var holder in orders.HasFlag(StewardOrders.VerifyAll) ? _roster.All : [])
             holder.Pieces.VerifyAll();
         var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
@@ -101,7 +101,7 @@ sealed class Steward
         return hasWorked ? TimeSpan.Zero : _budget.HasBytes || _budget.Wait > interval ? interval : _budget.Wait;
     }
 
-    public void OnPhraseChecked(PhraseStanding phrase) => _roster.Phrase = phrase;
+    public void OnPhraseChecked(RecoveryReadiness phrase) => _roster.Phrase = phrase;
 
     public void OnFailedRead(SuspectPiece piece) => _roster.Find(piece.Holder)?.OnFailedRead(piece.Root, piece.Lapse);
 

@@ -24,7 +24,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
     Steward _steward;
     StewardReport _report = StewardReport.Idle;
     (int Count, string Reason, Instant Until) _failures;
-    PhraseStanding _phrase = PhraseStanding.Unchecked;
+    RecoveryReadiness _phrase = RecoveryReadiness.Unchecked;
     bool _isElected, _isBusy;
 
     StewardActor(IStewardPorts ports, Func<DealRound>? newDeals)
@@ -42,7 +42,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         }));
         Receive<StripeNarrowly>(some
             => Enqueue(async steward => new DataStriped(await steward.StripeNarrowlyAsync(some.Blocks))));
-        Receive<PhraseStanding>(phrase => _phrase = phrase);
+        Receive<RecoveryReadiness>(phrase => _phrase = phrase);
         Receive<RoundDue>(_ => StartRound());
         Receive<Surveyed>(OnSurveyed);
         Receive<Worked>(OnWorked);

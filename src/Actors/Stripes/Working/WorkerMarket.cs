@@ -43,7 +43,8 @@ sealed class WorkerMarket(ActorSystem system, IActorRef storage, StorageScope sc
             .Aggregate(UInt128.Zero, (sum, one) => sum + terms.RentPerTerm(terms.DealBytesMin, one));
         if (leastRent > market.BudgetUnits)
             return Failed("the budget for rent covers no further deal; raise it with `quil account join --budget`");
-        if (new FreeMoney(position, terms, market.BudgetUnits).ForJobs < terms.Deposit(position.Head.Totals.BondPerTiB))
+        if (new LockableEscrow(position, terms, market.BudgetUnits)
+            .ForJobs < terms.Deposit(position.Head.Totals.BondPerTiB))
             return new WorkAttempt.NoMoney();
         var epoch = scope.Ports.Genesis.AccountEpoch;
         var request = new SetDeal(market.Account, offer.Holder, epoch, offer.Price, terms.DealBytesMin);

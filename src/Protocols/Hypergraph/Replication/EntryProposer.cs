@@ -113,7 +113,7 @@ sealed class EntryProposer(ShardName shard, Bytes32 self, bool isHeir = false)
         if (Open is { } open && frame > open.BaseFrame + RepeatFrames)
             Open = null;
         if (Open is not null || (CommittedCut.Covers(own) && !_isOutdated && !isClosing) || !IsMyTurn(frame)
-            || Committed is { IsLast: true } || (isHeir && !MigrationRules.HasBase(own)))
+            || Committed is { IsLast: true } || (isHeir && !ReshardingRules.HasBase(own)))
             return false;
         // A cut that does not extend the last proposal is proposed only after that one has timed out.
         if (!own.Covers(_seen) || _seen.Equals(own))
@@ -141,7 +141,7 @@ sealed class EntryProposer(ShardName shard, Bytes32 self, bool isHeir = false)
     public bool IsAcceptable(ShardEntry entry, VersionVector cut)
         => entry.ShardId == shard.Address && cut.Covers(CommittedCut) && entry.IsLast == _isClosing
             && (!isHeir || Committed is not null
-                || (MigrationRules.HasBase(cut) && _atFirstHead is { } inherited && cut.Covers(inherited)));
+                || (ReshardingRules.HasBase(cut) && _atFirstHead is { } inherited && cut.Covers(inherited)));
 
     /// <summary>Records a proposal by any member, which delays the next one.</summary>
     public void OnSeen(VersionVector cut, ulong baseFrame)

@@ -32,10 +32,10 @@ sealed record ForkMerge(ShardSnapshot Snapshot, IReadOnlyList<Batch> Salvage)
             ops = ops.Concat(Missing(OpsOf(atoms), atoms, replica.State.Atoms, rules));
         var tip = adopted.FirstOrDefault(end => end.Author == signer.PublicKey, own.Of(signer.PublicKey));
         var salvage = new List<Batch>();
-        foreach (var part in MigrationRules.Parts(ops, rules, blobsMax))
+        foreach (var part in ReshardingRules.Parts(ops, rules, blobsMax))
         {
             salvage.Add(Batch.Salvage(replica.Shard, tip, part,
-                part.Select(op => MigrationRules.BlobOf(op, rules)).OfType<BlobRef>(), signer));
+                part.Select(op => ReshardingRules.BlobOf(op, rules)).OfType<BlobRef>(), signer));
             tip = tip with { Sequence = salvage[^1].Sequence, Hash = salvage[^1].Hash };
         }
         // The logs that stay keep their batches, which other replicas may still need.
@@ -50,5 +50,5 @@ sealed record ForkMerge(ShardSnapshot Snapshot, IReadOnlyList<Batch> Salvage)
     // The blob of a removed atom may be deleted already, so the record that names it is left out.
     static IEnumerable<Op> Missing(IEnumerable<Op> ops, AtomMap source, AtomMap target, ISchemaRules rules)
         => ops.Where(op => (target.Find(op.Key) is not { } known || known.With(op) != known)
-            && (MigrationRules.BlobOf(op, rules) is null || source.Find(op.Key) is { IsAlive: true }));
+            && (ReshardingRules.BlobOf(op, rules) is null || source.Find(op.Key) is { IsAlive: true }));
 }

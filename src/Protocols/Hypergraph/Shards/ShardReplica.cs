@@ -105,7 +105,7 @@ sealed class ShardReplica
     /// <param name="atoms">The merged earlier pages. The replica takes ownership.</param>
     public void Begin(ShardSnapshot past, AtomMap? atoms = null)
     {
-        Begin(past, atoms, isLate: MigrationRules.HasBase(Versions) && MigrationRules.IsOutlived(past.Versions));
+        Begin(past, atoms, isLate: ReshardingRules.HasBase(Versions) && ReshardingRules.IsOutlived(past.Versions));
         Compacted = Past;
     }
 
@@ -153,7 +153,7 @@ sealed class ShardReplica
         var log = _logs.GetValueOrDefault(signer.PublicKey);
         Op[] news = [.. ops.Where(op => State.Find(op.Key) is not { } atom || atom.With(op) != atom)];
         return news.Length == 0 ? null : Batch.Sign(Shard, (log?.End ?? 0) + 1, log?.EndHash ?? Bytes32.Zero, news,
-            news.Select(op => MigrationRules.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
+            news.Select(op => ReshardingRules.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
     }
 
     /// <summary>Validates a batch against its author's log. It must have passed <see cref="StaticChecks"/>.</summary>

@@ -51,7 +51,7 @@ static class HostedCalls
         => For(host, nameof(AdmitArchive), new ObjectRequest(sha256));
 
     /// <summary>Follows <see cref="UploadPermit.MustCount"/>.</summary>
-    /// <param name="bytes">The sum of <see cref="HostUploads.CostOf"/> for all objects under the prefix.</param>
+    /// <param name="bytes">The sum of <see cref="HostUploadBudget.CostOf"/> for all objects under the prefix.</param>
     public static Call Count(Bytes32 host, string prefix, long bytes)
         => For(host, nameof(Count), new ObjectRequest(prefix, bytes));
 

@@ -68,7 +68,7 @@ sealed class HostedLog(TableTransaction tx, HostRow host)
         // The log ignores a repeated batch, and refuses any other that does not follow it.
         if (batch.Position.Sequence != database.Head.Sequence + 1)
             return new(lease, new(batch.Position, 0, [], ChunkObjects.None));
-        var (image, uploads) = (batch.Position.Image, new HostUploads(tx, role, database));
+        var (image, uploads) = (batch.Position.Image, new HostUploadBudget(tx, role, database));
         var isFirst = image.Kind != database.Head.Image.Kind;
         if (!uploads.Allows(image) || (image.IsVolume && !role.Primary!.Generation.HasVolume))
             throw HostRights.Malformed("size of data");

@@ -53,14 +53,15 @@ sealed class HostedObjects(TableTransaction tx, HostRow host)
             || !IsHex(key[index..]))
             throw HostRights.Malformed("object");
         return IsOfNextBatch(role, database, key[..index]) || IsOfDraft(role, database, key[..index])
-            ? new HostUploads(tx, role, database).Add(request.Bytes, mayBeClaimed: true) : throw HostedLog.Fenced();
+            ? new HostUploadBudget(tx, role, database).Add(request.Bytes, mayBeClaimed: true)
+            : throw HostedLog.Fenced();
     }
 
     public UploadPermit AdmitSegment(SegmentOrder order)
     {
         var (role, lease) = new HostedLog(tx, host).RequirePrimary(order.Lease);
         var database = DatabaseRows.Require(tx, lease.App);
-        var (rows, uploads) = (DatabaseRows.BatchPrefix(database.Id), new HostUploads(tx, role, database));
+        var (rows, uploads) = (DatabaseRows.BatchPrefix(database.Id), new HostUploadBudget(tx, role, database));
         if (tx.Rows.Under(rows).FirstOrDefault() is not { } first
             || TableTransaction.NumberAt(first.Key, rows.Length) > order.UpTo)
             return new();
@@ -75,7 +76,7 @@ sealed class HostedObjects(TableTransaction tx, HostRow host)
     public UploadPermit Count(ObjectRequest request)
     {
         var (role, database) = Find(request.Key);
-        new HostUploads(tx, role, database).OnCounted(request.Bytes);
+        new HostUploadBudget(tx, role, database).OnCounted(request.Bytes);
         return new();
     }
 

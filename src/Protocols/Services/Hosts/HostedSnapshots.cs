@@ -134,7 +134,7 @@ sealed class HostedSnapshots(TableTransaction tx, HostRow host)
     SnapshotRow Rebuild(HostRole role, DatabaseDeletion draft, SnapshotRow? claimed)
     {
         var database = DatabaseRows.Require(tx, role.App.Name);
-        var uploads = new HostUploads(tx, role, database);
+        var uploads = new HostUploadBudget(tx, role, database);
         // After a step of the clock, an earlier position has a later time than the head.
         var latest = ClockSteps.Of(tx, database.Id).Select(static one => one.From).Append(database.Head.Time).Max();
         if (claimed is not { Objects: not null, Position: { } position } || !IsInLog(position, 0)
@@ -176,7 +176,7 @@ sealed class HostedSnapshots(TableTransaction tx, HostRow host)
     }
 
     static SharedContent Rebuild(
-        SharedContent claimed, DatabasePosition position, DatabaseDeletion draft, HostUploads uploads)
+        SharedContent claimed, DatabasePosition position, DatabaseDeletion draft, HostUploadBudget uploads)
     {
         if (!position.Image.IsVolume || claimed.List is not { Count: <= ListChunksMax }
             || claimed.Base > position.Sequence)

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Wire;
-using static QuilActors.Protocols.Stripes.FreeMoney;
+using static QuilActors.Protocols.Stripes.LockableEscrow;
 
 namespace QuilActors.Protocols.Stripes;
 
@@ -61,7 +61,7 @@ sealed class VoucherBook(Bytes32 market, MarketTerms terms, MarketPosition posit
 
     UInt128 ReadBudgetLeft => Less(ReadBudget, TermReads);
 
-    FreeMoney Free => new(Position, terms, _budget);
+    LockableEscrow Free => new(Position, terms, _budget);
 
     /// <summary>The most that one deal reserves for reads. Rent cannot take it, so most of the money stays free.
     /// </summary>

@@ -72,7 +72,7 @@ sealed class RecoveryImport(RecoveryHeader header, Account account, IOpSigner me
         var end = _ends.GetValueOrDefault(shard);
         var ops = bodies.ConvertAll(body => Op.Cover(body, _clock.Next(now), member.PublicKey));
         var batch = Batch.Sign(new ShardName(_placement.App, shard), end.Sequence + 1, end.Hash, ops,
-            ops.Select(static op => MigrationRules.BlobOf(op, AccountAtoms.Rules)).OfType<BlobRef>(), member);
+            ops.Select(static op => ReshardingRules.BlobOf(op, AccountAtoms.Rules)).OfType<BlobRef>(), member);
         _ends[shard] = new LogEnd(member.PublicKey, batch.Sequence, batch.Hash);
         return batch;
     }

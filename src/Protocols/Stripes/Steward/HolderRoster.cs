@@ -32,7 +32,7 @@ sealed class HolderRoster(StorageTuning tuning)
     public bool IsInDoubt => MayHideNewerState || All.Any(static holder => holder.MayBeAhead);
 
     /// <summary>Null if nothing makes recovery points.</summary>
-    public PhraseStanding? Phrase { get; set; }
+    public RecoveryReadiness? Phrase { get; set; }
 
     /// <summary>Whether a draining holder must wait for a header that does without it.</summary>
     public bool PhraseNeeds(HolderMonitor holder, CatalogSummary catalog)

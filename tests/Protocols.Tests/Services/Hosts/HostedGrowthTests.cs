@@ -92,8 +92,8 @@ public sealed class HostedGrowthTests : HostedTest
         var (limit, admitted) = (10 * DatabaseLimits.BytesMax, 0L);
         string? prefix;
         while ((prefix = Upload().MustCount) is null && admitted <= limit)
-            admitted += HostUploads.CostOf(ObjectBytes);
-        Assert.InRange(limit - admitted, 0, HostUploads.CostOf(ObjectBytes));
+            admitted += HostUploadBudget.CostOf(ObjectBytes);
+        Assert.InRange(limit - admitted, 0, HostUploadBudget.CostOf(ObjectBytes));
         Refused(Refusal.Unavailable, HostedCalls.AdmitWrite(host, key, 1));
 
         // The member that counts has stopped, so another one takes over.

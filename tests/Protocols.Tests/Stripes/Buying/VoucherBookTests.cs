@@ -106,8 +106,9 @@ public sealed class VoucherBookTests
         Assert.InRange(Position.Escrow.Unlocked, 5 * Budget, 7 * Budget);
         Assert.Equal(PaymentState.NoMoney, Pay(Deal.Vouchers.Allowance + Budget).State);
         Assert.True(_book.Plan().JobsLackMoney);
-        Assert.Contains("less than --budget", new FreeMoney(Position, TestMarket.Terms, 5 * Budget).WarningFor(Budget));
-        Assert.Null(new FreeMoney(Position, TestMarket.Terms, Budget).WarningFor(Budget));
+        Assert.Contains(
+            "less than --budget", new LockableEscrow(Position, TestMarket.Terms, 5 * Budget).WarningFor(Budget));
+        Assert.Null(new LockableEscrow(Position, TestMarket.Terms, Budget).WarningFor(Budget));
     }
 
     [Fact]

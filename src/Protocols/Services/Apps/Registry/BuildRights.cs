@@ -34,7 +34,8 @@ static class BuildRights
         if (next.Process is { Stack: { } stack } process)
             next = next with { Process = process with { Stack = stack.WithoutSecrets() } };
         tx.Put(BuildRows.WantedKey(build.App, build.Number), next);
-        var gains = Gains(tx, build, next).ToDictionary(setting => setting, setting => GainValues.Of(next, setting));
+        var gains = Gains(tx, build, next)
+            .ToDictionary(setting => setting, setting => GainedRightsText.Of(next, setting));
         BuildRows.Save(tx, build with { Gains = gains });
     }
 

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Protocols.Services.Hosts;
 
-/// <summary>What members have stored of one history for hosts. Sizes are sums of <see cref="HostUploads.CostOf"/>.
+/// <summary>What members have stored of one history for hosts. Sizes are sums of <see cref="HostUploadBudget.CostOf"/>.
 /// </summary>
 /// <param name="Bytes">The last count of its objects, and all that was admitted since.</param>
 /// <param name="Unclaimed">What was uploaded, and no batch or snapshot has named yet.</param>
@@ -11,7 +11,7 @@ sealed record UploadRow(long Bytes, long Unclaimed, long CountedAt, bool IsCount
 
 /// <summary>Limits a hosted history by the bytes that members have seen, since a host chooses the sizes in its rows.
 /// Deletions are not tracked: when the sum reaches the limit, a member lists the objects and corrects it.</summary>
-sealed class HostUploads(TableTransaction tx, HostRole role, DatabaseRow database)
+sealed class HostUploadBudget(TableTransaction tx, HostRole role, DatabaseRow database)
 {
     /// <summary>Each object also takes a place in the members' indexes.</summary>
     const int ObjectOverhead = 16 << 10;

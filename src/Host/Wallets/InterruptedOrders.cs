@@ -7,7 +7,7 @@ namespace QuilActors.Host.Wallets;
 /// <summary>Tells the orders whose command was interrupted from the others, so that a repeated command continues
 /// such an order instead of paying again. Each order has a file, which its command keeps locked while it runs, and
 /// fills once it has reported the outcome.</summary>
-sealed class SendMarks(WalletFolder wallet)
+sealed class InterruptedOrders(WalletFolder wallet)
 {
     const string Continued = ".continued";
 

@@ -15,7 +15,7 @@ sealed record CopyStanding(bool IsOnlyCopy, string? Problem = null)
 /// <summary>Tells a seller that has moved from one that was copied, by dialling its own key at the addresses of its
 /// offer. Accounts stay with an original that answers, so a copy lacks their newer pieces. One call at a time.
 /// </summary>
-sealed class OriginalProbe(ActorSystem system, IActorRef net, Bytes32 key)
+sealed class DuplicateHolderProbe(ActorSystem system, IActorRef net, Bytes32 key)
 {
     static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 

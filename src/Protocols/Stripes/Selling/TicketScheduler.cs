@@ -17,7 +17,7 @@ enum TicketGoal
 /// <summary>Decides when a holder tries for tickets, and follows each winner until the final state proves its pay or
 /// its expiry. It stores nothing: a winner is sent at once, and lives for minutes.</summary>
 /// <param name="counter">A random number, so that a restart or a copy repeats no try.</param>
-sealed class TicketMaker(Bytes32 key, ConsensusProfile profile, TicketGoal goal, int cores, ulong counter)
+sealed class TicketScheduler(Bytes32 key, ConsensusProfile profile, TicketGoal goal, int cores, ulong counter)
 {
     /// <summary>Timers pace a development network, where a try takes milliseconds and would keep a core busy.</summary>
     public const int PacedTriesPerSlot = 8;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Stripes;
 
 /// <summary>How much of an account's escrow may be locked in allowances.</summary>
 /// <param name="Budget">That for the storage of one term.</param>
-readonly record struct FreeMoney(MarketPosition Position, MarketTerms Terms, UInt128 Budget)
+readonly record struct LockableEscrow(MarketPosition Position, MarketTerms Terms, UInt128 Budget)
 {
     /// <summary>The rest of the free money is left for fees, and for the rent that accrues until a raise is executed.
     /// </summary>

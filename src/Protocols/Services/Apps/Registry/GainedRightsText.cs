@@ -2,7 +2,7 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>What an administrator is shown for each of <see cref="DeployTokenRules.Gains(AppManifest, AppManifest)"/>.
 /// </summary>
-static class GainValues
+static class GainedRightsText
 {
     const string None = "no limit";
 

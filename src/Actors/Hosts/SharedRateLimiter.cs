@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Hosts;
 
 /// <summary>A <see cref="TokenBucket"/> that paces the byte streams of several threads.</summary>
-sealed class SharedBucket(double perSecond, double burst)
+sealed class SharedRateLimiter(double perSecond, double burst)
 {
     readonly Lock _lock = new();
     readonly TokenBucket _bucket = new(perSecond, burst);

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Resharding;
 /// shards at their last entries. The base is identical on all members, so it is a snapshot, and counts as the only
 /// batch of a reserved author. Ops after those entries differ between members, so each member <i>carries</i> the ones
 /// it has: it writes them to the new shard in its own batches.</summary>
-static class MigrationRules
+static class ReshardingRules
 {
     /// <summary>The size at which a batch of carried ops is closed.</summary>
     const int BytesMax = 512 << 10;

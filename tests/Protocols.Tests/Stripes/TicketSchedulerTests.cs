@@ -10,14 +10,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Stripes;
 
-public sealed class TicketMakerTests
+public sealed class TicketSchedulerTests
 {
     const ulong Quil = Emission.UnitsPerQuil, BondPerTiB = 10 * Quil, Target = ulong.MaxValue / 128;
 
     static readonly ConsensusProfile Profile = ConsensusProfile.Mainnet with { IsFairLaunch = true };
     static readonly Bytes32 Key = new([.. Enumerable.Repeat((byte)7, Bytes32.Length)]);
 
-    TicketMaker _maker = new(Key, Profile, TicketGoal.Bond, 1, ulong.MaxValue);
+    TicketScheduler _maker = new(Key, Profile, TicketGoal.Bond, 1, ulong.MaxValue);
     Escrow _escrow = new(ChainHashes.AddressOf(Key));
     StorageOffer? _offer;
     Instant _now = Instant.FromUnixMilliseconds(0);
