@@ -165,7 +165,7 @@ sealed class HostLink(
             if ((other = answer as CallChannel) is null)
                 return answer is true ? channel : null;
         }
-        while (await other.AskAsync(services.Ping(), HostLimits.PingInterval) is null);
+        while (await other.AskAsync(services.Ping(), HostLimits.PingInterval, CancellationToken.None) is null);
         Tell(new CopyRefused());
         var refusal = new Refusal(Refusal.Denied, $"{SessionView.CopyWarning(host)}; {SessionView.CopyRemedy}");
         await frames.WriteAsync(HostFrame.Refusing(refusal), cancel);

@@ -63,7 +63,7 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
 
     public void Dispose() => _cache.Dispose();
 
-    string KeyOf(ImageLocation image) => $"merged {MergeVersion} {ImageReader.Identify(image)}";
+    static string KeyOf(ImageLocation image) => $"merged {MergeVersion} {ImageReader.Identify(image)}";
 
     async Task<ImportedImage> PullAsync(string text, string wanted, CancellationToken cancel)
     {
