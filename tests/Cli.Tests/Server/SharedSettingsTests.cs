@@ -70,7 +70,7 @@ public sealed class SharedSettingsTests : IDisposable
     public async Task The_first_sync_keeps_the_values_of_each_server_and_shows_the_difference()
     {
         var first = Add(Plain with { Sets = [$"{Calls}=8"] });
-        var second = Add((Plain with { Sets = [$"{Calls}=9"] }).EditedFrom(Plain, []));
+        var second = Add(Plain with { Sets = [$"{Calls}=9"] });
         Assert.Equal(0, await SettleAsync());
         await first.SetAsync($"{Ports}=[2222]");
         await SettleAsync();
