@@ -7,6 +7,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Transport;
+using QuilActors.Storage.Ports;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 
@@ -25,10 +26,9 @@ public sealed class WriteCostTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Theory]
-    [InlineData(ChainLevel.Safety, 3, 0)]
-    [InlineData(ChainLevel.Safety - 1, 6, 2)]
-    public void A_small_object_takes_one_append_and_from_its_level_on_one_sync_per_member(
-        int level, int syncs, int blobRequests)
+    [InlineData(ChainLevel.Safety)]
+    [InlineData(ChainLevel.Safety - 1)]
+    public void A_small_object_takes_one_append_and_one_sync_per_member_whatever_the_chains_level(int level)
     {
         Start(level);
         var (counts, synced) = (new List<(int Syncs, int Appends, int Reads)>(), 0);
@@ -39,11 +39,11 @@ public sealed class WriteCostTests : IDisposable
             synced = 0;
             Assert.IsType<SmallObjectPut>(Ask(0, Put($"{i}")));
             _world.Run(Moment);
-            Assert.Equal(blobRequests, CountOf(nameof(PutBlob)));
+            Assert.Equal(0, CountOf(nameof(PutBlob)));
             counts.Add((synced, CountOf(nameof(FencedAppend)), CountOf(nameof(GetReplicaState))));
         }
         // The chain's own work adds to some of the uploads, and an append that overtakes its blob is repeated.
-        Assert.Equal((syncs, 2, 2), counts.Min());
+        Assert.Equal((3, 2, 2), counts.Min());
     }
 
     [Fact]
@@ -113,9 +113,10 @@ public sealed class WriteCostTests : IDisposable
     public void A_lagging_member_with_a_full_disk_can_delete_if_the_block_that_it_lacks_fits_into_the_reserve(
         long catchUpBytes, bool deletes)
     {
-        Start(ChainLevel.Safety - 1);
+        Start(ChainLevel.Safety);
         _world.Nodes[2].Blobs.IsAtReserve = true;
-        Assert.IsType<SmallObjectPut>(Ask(0, Put("last")));
+        // A smaller blob would reach the member with the append.
+        Assert.IsType<SmallObjectPut>(Ask(0, Put("last", SmallBlob.BytesMax + 1)));
         _world.Nodes[0].Blobs.IsAtReserve = _world.Nodes[1].Blobs.IsAtReserve = true;
         foreach (var node in _world.Nodes)
             node.Blobs.CatchUpBytes = catchUpBytes;
@@ -124,8 +125,9 @@ public sealed class WriteCostTests : IDisposable
         Assert.IsType<FilesFailed>(Ask(0, Put("more")));
     }
 
-    static PutSmallObject Put(string key) => new(new BeginUpload(Bucket, key, "", FilesLimits.NoNotes),
-        new byte[4096], MD5.HashData(new byte[4096]), FilesLimits.NoNotes);
+    static PutSmallObject Put(string key, int bytes = 4096) => new(
+        new BeginUpload(Bucket, key, "", FilesLimits.NoNotes), new byte[bytes], MD5.HashData(new byte[bytes]),
+        FilesLimits.NoNotes);
 
     void Start(int level)
     {
