@@ -137,7 +137,7 @@ public sealed partial class DependencyTests
             from file in Repository.CSharp
             where file.Path.StartsWith("src/Actors/", StringComparison.Ordinal)
             from Match match in StorageUse.Matches(file.Text)
-            where match.Groups[1].Value is not ("Ports" or "Plugins")
+            where match.Groups[1].Value is not ("Ports" or "Events" or "Plugins")
             select $"{file.Path} uses Storage.{match.Groups[1].Value}");
 
     [Fact]
