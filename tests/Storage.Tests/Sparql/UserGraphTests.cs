@@ -159,14 +159,14 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
 
     static AccessKeyOwner User(params (string Effect, string Action, string Resource)[] rules)
         => AccessKeyOwner.Of(Answer.Of(new()
-    {
-        ["User"] = "ann",
-        ["UserId"] = "id of ann",
-        ["Secret"] = "",
-        ["Policies"] = new JsonArray([.. rules.Select(rule => JsonValue.Create(
-            $$$"""{"Statement":{"Effect":"{{{rule.Effect}}}","Action":"{{{rule.Action}}}","""
-            + $$$""" "Resource":"{{{rule.Resource}}}"}}"""))]),
-    }))!;
+        {
+            ["User"] = "ann",
+            ["UserId"] = "id of ann",
+            ["Secret"] = "",
+            ["Policies"] = new JsonArray([.. rules.Select(rule => JsonValue.Create(
+                $$$"""{"Statement":{"Effect":"{{{rule.Effect}}}","Action":"{{{rule.Action}}}","""
+                + $$$""" "Resource":"{{{rule.Resource}}}"}}"""))]),
+        }))!;
 
     Task<QueryContext> EnterAsync(GraphRights? rights)
         => _graphs.EnterAsync(rights is null ? null : _ => Task.FromResult(rights), default);

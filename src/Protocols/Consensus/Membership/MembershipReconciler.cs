@@ -22,19 +22,19 @@ static class MembershipReconciler
     /// <summary>The next request to send; null if the desired state is reached or the node must wait.</summary>
     /// <param name="state">Null if the node has never been a member.</param>
     /// <param name="hasData">The node has copied the members' data.</param>
-    public static MemberRequestKind? Next(
-        DesiredMembership aim, MemberState? state, bool hasData) => (aim, state) switch
-    {
-        (_, MemberState.Leaving) => MemberRequestKind.ConfirmLeave,
-        (DesiredMembership.Member, null or MemberState.Left or MemberState.Kicked or MemberState.Evicted)
-            => MemberRequestKind.Join,
-        (DesiredMembership.Member, MemberState.Joining) when hasData => MemberRequestKind.ConfirmJoin,
-        (DesiredMembership.Member, MemberState.Paused) when hasData => MemberRequestKind.Resume,
-        (DesiredMembership.Away, MemberState.Active) => MemberRequestKind.Pause,
-        (DesiredMembership.Out, MemberState.Joining or MemberState.Active or MemberState.Paused)
-            => MemberRequestKind.Leave,
-        _ => null,
-    };
+    public static MemberRequestKind? Next(DesiredMembership aim, MemberState? state, bool hasData)
+        => (aim, state) switch
+        {
+            (_, MemberState.Leaving) => MemberRequestKind.ConfirmLeave,
+            (DesiredMembership.Member, null or MemberState.Left or MemberState.Kicked or MemberState.Evicted)
+                => MemberRequestKind.Join,
+            (DesiredMembership.Member, MemberState.Joining) when hasData => MemberRequestKind.ConfirmJoin,
+            (DesiredMembership.Member, MemberState.Paused) when hasData => MemberRequestKind.Resume,
+            (DesiredMembership.Away, MemberState.Active) => MemberRequestKind.Pause,
+            (DesiredMembership.Out, MemberState.Joining or MemberState.Active or MemberState.Paused)
+                => MemberRequestKind.Leave,
+            _ => null,
+        };
 
     /// <summary>The aim of a node whose journal was lost or rolled back: to stay what the chain says it is.</summary>
     internal static DesiredMembership AimOf(MemberState state, DesiredMembership stored) => state switch
