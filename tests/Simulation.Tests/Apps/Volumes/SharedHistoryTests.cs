@@ -82,7 +82,8 @@ public sealed class SharedHistoryTests : IDisposable
         {
             Assert.All(names, name => Assert.Throws<DatabaseException>(() => Read(file, name)));
             Assert.Equal(_content, Read(file, "photo"));
-        });
+        }, reportsDamage: true);
+        Assert.True(Plan.HasDamage);
         Put("note", [1]);
 
         _site.Until("the repair", () => !Plan.HasDamage);
@@ -385,11 +386,14 @@ public sealed class SharedHistoryTests : IDisposable
     }
 
     /// <summary>The copy caches what it reads, as a node's does.</summary>
-    void WithHead(Action<StoreVolumeFile> use) => _site.WithTool(App, Plan.Database.Head.Sequence, (file, _) =>
-    {
-        _site.Await(() => file.UseAsync(static tree => tree.Store.Extents.ShouldCache = static _ => true));
-        use(file);
-    });
+    void WithHead(Action<StoreVolumeFile> use, bool reportsDamage = false)
+        => _site.WithTool(App, Plan.Database.Head.Sequence, (file, extents) =>
+        {
+            _site.Await(() => file.UseAsync(static tree => tree.Store.Extents.ShouldCache = static _ => true));
+            use(file);
+            if (reportsDamage)
+                _site.Await(() => extents.ReportDamageAsync(Store));
+        });
 
     void Put(string name, byte[] bytes) => _site.InApp(App, tree => tree.ReplaceFile([name], new MemoryStream(bytes)));
 
