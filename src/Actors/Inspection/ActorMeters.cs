@@ -35,6 +35,9 @@ sealed class ActorMeters : IDisposable
             "Messages in actor mailboxes, by path; * replaces numbered and generated names.");
         _meter.CreateObservableGauge("quil.actor.stash",
             () => Sums(static queue => ActorLister.StashSizeOf(queue)), null, "Messages in actor stashes, by path.");
+        // These mailboxes never block a sender; the series is kept for compatibility.
+        _meter.CreateObservableGauge("quil.actor.mailbox.contention", () => Sums(static _ => 0),
+            null, "Times that a sender waited for a mailbox. Always 0; kept for compatibility.");
     }
 
     /// <summary>Measures <paramref name="system"/> until it is disposed.</summary>

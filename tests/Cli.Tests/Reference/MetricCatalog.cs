@@ -230,6 +230,7 @@ static class MetricCatalog
                 + "can fall."),
             new("quil_actor_mailbox_depth", "path"),
             new("quil_actor_stash", "path"),
+            new("quil_actor_mailbox_contention", "path"),
             new("quil_actor_mailbox_time", Remark: "In seconds, for one message in 64."),
             new("quil_actor_processing_time", Remark: "In seconds, for one message in 64."),
         ]),
