@@ -186,6 +186,7 @@ sealed class TableLog
             Row.WriteAll(writer, rows);
         });
         _unwritten.Add(new TableEvent(_key.Wrap(plain, AssociatedData(++_events), _entropy)));
+        Array.Clear(plain);
     }
 
     void Apply(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result)

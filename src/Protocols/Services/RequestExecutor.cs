@@ -153,6 +153,7 @@ sealed class RequestExecutor(
             answer = pending.IsWithdrawn ? OutcomeUnknown : ServiceDispatcher.Respond(tx, pending.Call);
             if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(tx))
                 throw new Refusal(Refusal.Invalid, "the request or its response is too large; use a smaller batch");
+            tx.Flush();
             if (ReadOnlyReason is { } reason && tx.Changes.Count > 0)
                 (tx, answer) = (Begin(null), IsQuery(pending.Call) ? answer : Answer.Unavailable(reason));
         }
@@ -202,6 +203,7 @@ sealed class RequestExecutor(
         {
             ServiceDispatcher.FireAlarm(tx, kind, name);
             Invariant.Require(!IsTooLarge(tx), "an alarm's changes fit into a message");
+            tx.Flush();
         }
         catch (Exception fault)
         {

@@ -38,8 +38,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     {
         get
         {
-            if (_buffered is not null)
-                (_rows, _buffered) = (_rows.With(_buffered), null);
+            Flush();
             return _rows;
         }
     }
@@ -101,6 +100,13 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     public IEnumerable<string> Woken => _woken ?? Enumerable.Empty<string>();
 
     public byte[]? this[string key] => _buffered?[key] is { } change ? change.Value : _rows[key];
+
+    /// <summary>Applies the buffered changes to the tree, which may have to read pages.</summary>
+    public void Flush()
+    {
+        if (_buffered is not null)
+            (_rows, _buffered) = (_rows.With(_buffered), null);
+    }
 
     /// <summary>Runs the calls that wait for a topic again, in order, until one of them still finds nothing.</summary>
     public void Wake(string topic) => (_woken ??= []).Add(topic);
