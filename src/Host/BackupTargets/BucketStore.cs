@@ -1,8 +1,9 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Xml;
-using System.Xml.Linq;
-using QuilActors.Crypto.Net;
+using Amazon;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services.Backups;
 using QuilActors.Protocols.Wire;
@@ -10,34 +11,55 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.BackupTargets;
 
-/// <summary>An S3 bucket as the target of backups, with path-style requests. It uses only the given credentials, and
-/// follows no redirect.</summary>
+/// <summary>An S3 bucket as the target of backups, with path-style requests of the AWS SDK. It uses only the given
+/// credentials, and follows no redirect.</summary>
 sealed class BucketStore : IBackupStore
 {
     /// <summary>For a server that has never answered, whose address is probably wrong.</summary>
     const int FirstAttempts = 4;
-    const int ReasonCharsMax = 200, XmlBytesMax = 16 << 20, BytesPerSecondMin = 8 << 10;
 
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(30), RetryFor = TimeSpan.FromMinutes(3);
+    static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(3);
     static readonly ExponentialBackoff Pauses = new(TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(15), Factor: 3);
 
     readonly BackupTarget _target;
     readonly CancellationToken _cancel;
-    readonly HttpClient _http;
-    readonly string _origin, _bucket, _prefix;
-    volatile string _region;
+    readonly BucketHandler _handler;
+    readonly AmazonS3Config _config;
+    readonly AmazonS3Client _s3;
+    readonly string _bucket, _prefix;
     volatile bool _hasAnswered;
+
+    static BucketStore()
+    {
+        // Otherwise the SDK reads its settings from the profiles in ~/.aws.
+        AWSConfigs.AWSProfilesLocation = Path.Combine(AppContext.BaseDirectory, "no-aws-profiles", "credentials");
+        AWSConfigs.CorrectForClockSkew = false;
+    }
 
     public BucketStore(BackupTarget target, CancellationToken cancel)
     {
         var url = new Uri(target.Location);
         var path = Uri.UnescapeDataString(url.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries);
-        (_target, _cancel, _region) = (target, cancel, target.Region ?? CredentialScope.FirstRegion);
-        (_origin, _bucket) = (url.GetLeftPart(UriPartial.Authority), path[0]);
+        (_target, _cancel, _handler, _bucket) = (target, cancel, new(url), path[0]);
         _prefix = string.Concat(path[1..].Select(static folder => folder + '/'));
-        var handler = new SocketsHttpHandler
-        { AllowAutoRedirect = false, UseProxy = !url.IsLoopback, ConnectCallback = Connector.OpenAsync };
-        _http = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _config = new()
+        {
+            ServiceURL = new UriBuilder(url.Scheme, url.IdnHost, url.Port).Uri.AbsoluteUri,
+            AuthenticationRegion = target.Region ?? CredentialScope.FirstRegion,
+            ForcePathStyle = true,
+            UseFIPSEndpoint = false,
+            UseDualstackEndpoint = false,
+            HttpClientFactory = _handler.AsFactory(),
+            // The SDK then reports a redirect as an error.
+            AllowAutoRedirect = true,
+            // The SDK's retries ignore Retry-After, and end within a minute.
+            MaxErrorRetry = 0,
+            RetryMode = RequestRetryMode.Standard,
+            // Many providers refuse the newer checksums.
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        _s3 = new(new BasicAWSCredentials(target.AccessKeyId, target.SecretAccessKey), _config);
     }
 
     /// <summary>Times the retries.</summary>
@@ -48,123 +70,118 @@ sealed class BucketStore : IBackupStore
 
     public async Task PutAsync(string name, byte[] content)
     {
-        var reply = await SendAsync(new(HttpMethod.Put, PathOf(name)) { Content = content });
+        var (_, error) = await SendAsync(HttpMethod.Put, () => _s3.PutObjectAsync(new()
+        {
+            BucketName = _bucket,
+            Key = _prefix + name,
+            InputStream = new MemoryStream(content),
+            UseChunkEncoding = false,
+            // A bucket with Object Lock takes no object without this checksum.
+            MD5Digest = Convert.ToBase64String(MD5.HashData(content)),
+        }, _cancel));
         // A locked bucket refuses to replace what an attempt with a lost response has stored.
-        if (reply is { Body: null, IsRepeated: true, Fault: TargetFault.Refused }
+        if (error is { IsRepeated: true, Fault: TargetFault.Refused }
             && await GetAsync(name, IBackupStore.FileBytesMax) is { } stored && stored.AsSpan().SequenceEqual(content))
             return;
-        BodyOf(reply);
+        if (error is not null)
+            throw FailureOf(error);
     }
 
     public async Task<byte[]?> GetAsync(string name, int bytesMax)
     {
-        var isRange = bytesMax < IBackupStore.FileBytesMax;
-        var reply = await SendAsync(new(HttpMethod.Get, PathOf(name)) { BytesMax = bytesMax, IsRange = isRange });
-        return reply.IsMissing ? null : BodyOf(reply);
+        BucketHandler.ObjectBytesMax.Value = bytesMax;
+        var range = bytesMax < IBackupStore.FileBytesMax ? new ByteRange(0, bytesMax - 1) : null;
+        var (response, error) = await SendAsync(HttpMethod.Get,
+            () => _s3.GetObjectAsync(new() { BucketName = _bucket, Key = _prefix + name, ByteRange = range }, _cancel));
+        if (error is not null)
+            return error.IsMissing ? null : throw FailureOf(error);
+        using (response)
+        {
+            var content = new byte[response!.ContentLength];
+            await response.ResponseStream.ReadExactlyAsync(content, _cancel);
+            return content;
+        }
     }
 
     public async Task<List<TargetFile>> ListAsync(string folder)
     {
-        var (files, query) = (new List<TargetFile>(), $"list-type=2&prefix={Encode(_prefix + folder)}");
-        for (var start = ""; ;)
+        var files = new List<TargetFile>();
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + folder };
+        while (true)
         {
-            var reply = await SendAsync(new(HttpMethod.Get, $"/{Encode(_bucket)}") { Query = start + query });
-            if (reply.IsMissing || XmlOf(BodyOf(reply)) is not { Name.LocalName: "ListBucketResult" } page)
+            var (page, error) = await SendAsync(HttpMethod.Get, () => _s3.ListObjectsV2Async(request, _cancel));
+            if (error is { IsMissing: false })
+                throw FailureOf(error);
+            // The SDK takes any XML document for an empty listing.
+            if (page is null or { Name: null, IsTruncated: null, S3Objects: null })
                 throw NoListing();
-            files.AddRange(page.Elements(page.Name.Namespace + "Contents").Select(FileOf));
-            if (TextOf(page, "IsTruncated") != "true")
+            files.AddRange(page.S3Objects?.Select(FileOf) ?? []);
+            if (page.IsTruncated != true)
                 return files;
-            var next = $"continuation-token={Encode(TextOf(page, "NextContinuationToken") ?? throw NoListing())}&";
-            start = next != start ? next : throw NoListing();
+            request.ContinuationToken = page.NextContinuationToken is { } next && next != request.ContinuationToken
+                ? next : throw NoListing();
         }
     }
 
     public async Task DeleteAsync(string name)
     {
-        if (await SendAsync(new(HttpMethod.Delete, PathOf(name))) is { IsMissing: false } reply)
-            BodyOf(reply);
+        var (_, error) = await SendAsync(
+            HttpMethod.Delete, () => _s3.DeleteObjectAsync(_bucket, _prefix + name, _cancel));
+        if (error is { IsMissing: false })
+            throw FailureOf(error);
     }
 
-    public void Dispose() => _http.Dispose();
-
-    static string Encode(string text) => PercentEncoding.Encode(text, keepSlash: false);
-
-    static string? TextOf(XElement? parent, string name) => parent?.Element(parent.Name.Namespace + name)?.Value;
-
-    static string? NameIn(string? text)
-        => text is { Length: > 0 and <= 64 } && text.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')
-            ? text : null;
-
-    static XElement? XmlOf(byte[] body)
+    public void Dispose()
     {
-        try
-        {
-            using var reader = XmlReader.Create(new MemoryStream(body));
-            return XElement.Load(reader);
-        }
-        catch (XmlException)
-        {
-            return null;
-        }
+        _s3.Dispose();
+        _handler.Dispose();
     }
 
-    /// <summary>The deadline starts anew with each read, so a slow download succeeds.</summary>
-    static async Task<byte[]> ReadAsync(HttpContent content, int bytesMax, CancellationTokenSource deadline)
-    {
-        await using var stream = await content.ReadAsStreamAsync(deadline.Token);
-        using var body = new MemoryStream((int)Math.Min(content.Headers.ContentLength ?? 0, XmlBytesMax));
-        var buffer = new byte[64 << 10];
-        for (var read = 1; read > 0 && body.Length < bytesMax;)
-        {
-            deadline.CancelAfter(Patience);
-            var wanted = (int)Math.Min(buffer.Length, bytesMax - body.Length);
-            read = await stream.ReadAsync(buffer.AsMemory(0, wanted), deadline.Token).ConfigureAwait(false);
-            await body.WriteAsync(buffer.AsMemory(0, read), deadline.Token);
-        }
-        return body.Length == body.Capacity ? body.GetBuffer() : body.ToArray();
-    }
-
-    string PathOf(string name) => PercentEncoding.Encode($"/{_bucket}/{_prefix}{name}", keepSlash: true);
-
-    TargetFile FileOf(XElement entry)
-        => TextOf(entry, "Key") is { } key && key.StartsWith(_prefix, StringComparison.Ordinal)
-            && long.TryParse(TextOf(entry, "Size"), CultureInfo.InvariantCulture, out var bytes)
-            ? new(key[_prefix.Length..], bytes, TextOf(entry, "ETag") ?? "") : throw NoListing();
+    TargetFile FileOf(S3Object entry)
+        => entry is { Key: { } key, Size: { } bytes } && key.StartsWith(_prefix, StringComparison.Ordinal)
+            ? new(key[_prefix.Length..], bytes, entry.ETag ?? "") : throw NoListing();
 
     BackupStoreException NoListing()
         => new($"{_target} gives no S3 listing; name the bucket in the path, as in https://HOST/BUCKET");
 
-    /// <summary>Leaves out a text that repeats the request's credentials.</summary>
-    string? ReasonIn(string? text)
-        => string.IsNullOrWhiteSpace(text) || text.Contains(_target.AccessKeyId!, StringComparison.Ordinal)
-            || text.Contains(_target.SecretAccessKey!, StringComparison.Ordinal) ? null
-            : string.Concat(text.Trim().Take(ReasonCharsMax).Select(static c => c is >= ' ' and <= '~' ? c : ' '));
+    BackupStoreException FailureOf(BucketError error) => new($"{_target} {error.Summary}; {error.Remedy}", error.Fault);
 
-    byte[] BodyOf(BucketReply reply)
-        => reply.Body ?? throw new BackupStoreException($"{_target} {reply.Summary}; {reply.Remedy}", reply.Fault);
-
-    async Task<BucketReply> SendAsync(Request request)
+    async Task<(T? Response, BucketError? Error)> SendAsync<T>(HttpMethod method, Func<Task<T>> send)
+        where T : class
     {
         var began = Time.GetTimestamp();
         for (var attempt = 1; ; attempt++)
         {
-            var pause = Pauses.At(attempt - 1);
+            var (pause, region) = (Pauses.At(attempt - 1), _config.AuthenticationRegion);
             string problem;
             try
             {
-                var region = _region;
-                var reply = await AttemptAsync(request, region);
-                var isOtherRegion = _target.Region is null && (reply.Region ?? region) != region;
-                if (isOtherRegion)
-                    _region = reply.Region!;
-                (problem, pause) = (reply.Summary, reply.RetryAfter > pause ? reply.RetryAfter : pause);
-                if (IsLate(pause) || !(reply.IsTransient || (isOtherRegion && attempt < FirstAttempts)))
-                    return reply with { IsRepeated = attempt > 1 };
+                var response = await send();
+                _hasAnswered = true;
+                return (response, null);
             }
-            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+            catch (Exception e) when (e is AmazonUnmarshallingException or XmlException)
+            {
+                throw NoListing();
+            }
+            catch (AmazonS3Exception e)
+            {
+                _hasAnswered = true;
+                var error = BucketError.Of(method, e, _target, Time.GetUtcNow());
+                var isOtherRegion = _target.Region is null && (error.Region ?? region) != region;
+                if (isOtherRegion)
+                    _config.AuthenticationRegion = error.Region;
+                (problem, pause) = (error.Summary, error.RetryAfter > pause ? error.RetryAfter : pause);
+                if (IsLate(pause) || !(error.IsTransient || (isOtherRegion && attempt < FirstAttempts)))
+                    return (null, error with { IsRepeated = attempt > 1 });
+            }
+            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException
+                or TimeoutException or System.Net.Sockets.SocketException or AmazonServiceException
+                or AmazonClientException)
             {
                 _cancel.ThrowIfCancellationRequested();
-                var cause = e is OperationCanceledException ? "no answer in time" : e.GetBaseException().Message;
+                var cause = e is OperationCanceledException or TimeoutException
+                    ? "no answer in time" : e.GetBaseException().Message;
                 problem = $"cannot be reached: {cause}";
                 if (attempt >= FirstAttempts && (!_hasAnswered || IsLate(pause)))
                     throw new BackupStoreException($"{_target} {problem}");
@@ -175,67 +192,5 @@ sealed class BucketStore : IBackupStore
         }
 
         bool IsLate(TimeSpan wait) => Time.GetElapsedTime(began) + wait > RetryFor;
-    }
-
-    async Task<BucketReply> AttemptAsync(Request request, string region)
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_cancel);
-        deadline.CancelAfter(Patience + TimeSpan.FromSeconds((request.Content?.Length ?? 0) / BytesPerSecondMin));
-        using var message = Sign(request, region);
-        using var response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, deadline.Token);
-        _hasAnswered = true;
-        var status = response.StatusCode;
-        if (response.IsSuccessStatusCode)
-            return new(request.Method, status, await ReadAsync(response.Content, request.BytesMax, deadline));
-        var error = XmlOf(await ReadAsync(response.Content, XmlBytesMax, deadline));
-        var named = response.Headers.TryGetValues("x-amz-bucket-region", out var values) ? values.First() : null;
-        var retry = response.Headers.RetryAfter;
-        return new(request.Method, status, null)
-        {
-            Code = NameIn(TextOf(error, "Code")),
-            Reason = ReasonIn(TextOf(error, "Message")),
-            Region = NameIn(named ?? TextOf(error, "Region")),
-            RetryAfter = retry?.Delta ?? (retry?.Date - Time.GetUtcNow()) ?? default,
-        };
-    }
-
-    HttpRequestMessage Sign(Request request, string region)
-    {
-        // A bucket with Object Lock takes no object without this checksum.
-        var md5 = request.Content is null ? null : MD5.HashData(request.Content);
-        var md5Line = md5 is null ? "" : $"content-md5:{Convert.ToBase64String(md5)}\n";
-        var signed = (md5 is null ? "" : "content-md5;") + "host;x-amz-content-sha256;x-amz-date";
-        var url = new Uri($"{_origin}{request.Path}?{request.Query}".TrimEnd('?'));
-        var host = new UriBuilder(url) { Host = url.IdnHost }.Uri.Authority;
-        var time = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
-        var hash = Convert.ToHexStringLower(SHA256.HashData(request.Content ?? []));
-        var scope = new CredentialScope(time[..8], region, "s3");
-        var signature = new SigningKey(_target.SecretAccessKey!, scope).SignRequest(time, string.Join('\n',
-            request.Method.Method, request.Path, request.Query,
-            $"{md5Line}host:{host}", $"x-amz-content-sha256:{hash}", $"x-amz-date:{time}", "", signed, hash));
-        var message = new HttpRequestMessage(request.Method, url)
-        {
-            Content = request.Content is null ? null : new ByteArrayContent(request.Content),
-            Headers = { Host = host, Range = request.IsRange ? new(0, request.BytesMax - 1) : null },
-        };
-        message.Content?.Headers.ContentMD5 = md5;
-        message.Headers.Add("x-amz-content-sha256", hash);
-        message.Headers.Add("x-amz-date", time);
-        message.Headers.TryAddWithoutValidation("Authorization",
-            $"{SigningKey.Algorithm} Credential={_target.AccessKeyId}/{scope.Date}/{region}/s3/aws4_request, "
-            + $"SignedHeaders={signed}, Signature={signature}");
-        return message;
-    }
-
-    sealed record Request(HttpMethod Method, string Path)
-    {
-        /// <summary>Encoded, and sorted by name.</summary>
-        public string Query { get; init; } = "";
-
-        public byte[]? Content { get; init; }
-
-        public int BytesMax { get; init; } = XmlBytesMax;
-
-        public bool IsRange { get; init; }
     }
 }

@@ -72,6 +72,75 @@ public sealed class BucketStoreTests : IAsyncLifetime
         Assert.Equal(Convert.ToBase64String(MD5.HashData("a"u8)), checksums[1]);
     }
 
+    [Theory]
+    [InlineData(301)]
+    [InlineData(307)]
+    public async Task A_redirect_is_not_followed(int status)
+    {
+        using var store = Open(http =>
+        {
+            http.Response.Headers.Location = $"{_server.Urls.Single()}/elsewhere";
+            return http.Request.Path == "/elsewhere" ? http.Response.WriteAsync("a") : RefuseAsync(http, status, "Go");
+        });
+        var failure = await Assert.ThrowsAsync<BackupStoreException>(() => store.GetAsync("file", 1));
+        Assert.Contains($"answers {status}", failure.Message);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("no XML")]
+    [InlineData("<html><body>Welcome</body></html>")]
+    [InlineData("<ListAllMyBucketsResult><Buckets><Bucket><Name>b</Name></Bucket></Buckets></ListAllMyBucketsResult>")]
+    public async Task Another_document_is_not_an_empty_listing(string document)
+    {
+        using var store = Open(http => http.Response.WriteAsync(document));
+        var failure = await Assert.ThrowsAsync<BackupStoreException>(() => store.ListAsync(""));
+        Assert.Contains("gives no S3 listing", failure.Message);
+    }
+
+    [Theory]
+    [InlineData(200)]
+    [InlineData(403)]
+    public async Task An_endless_response_is_cut_off(int status)
+    {
+        using var store = Open(async http =>
+        {
+            (http.Response.StatusCode, http.Response.Headers.ETag) = (status, $"\"{new string('0', 32)}\"");
+            for (var part = new string('a', 1 << 16); !http.RequestAborted.IsCancellationRequested;)
+                await http.Response.WriteAsync(part);
+        });
+        if (status == 200)
+            Assert.Equal("aaa"u8.ToArray(), await store.GetAsync("file", 3));
+        var failure = await Assert.ThrowsAsync<BackupStoreException>(() => store.ListAsync(""));
+        Assert.InRange(failure.Message.Length, 1, 500);
+    }
+
+    [Fact]
+    public async Task The_region_is_learned_from_a_refusal()
+    {
+        using var store = Open(http =>
+        {
+            if (http.Request.Headers.Authorization.ToString().Contains("/garage/s3/", StringComparison.Ordinal))
+                return http.Response.WriteAsync("a");
+            http.Response.StatusCode = 400;
+            return http.Response.WriteAsync(
+                "<Error><Code>AuthorizationHeaderMalformed</Code><Region>garage</Region></Error>");
+        });
+        Assert.Equal("a"u8.ToArray(), await store.GetAsync("file", 1));
+    }
+
+    [Fact]
+    public async Task A_gateway_that_answers_with_a_page_is_asked_again()
+    {
+        var requests = 0;
+        using var store = Open(http =>
+        {
+            http.Response.StatusCode = ++requests == 1 ? 502 : 200;
+            return http.Response.WriteAsync(requests == 1 ? "<html><hr>Bad Gateway</html>" : "a");
+        });
+        Assert.Equal("a"u8.ToArray(), await store.GetAsync("file", 1));
+    }
+
     static Task RefuseAsync(HttpContext http, int status, string code, string text = "")
     {
         http.Response.StatusCode = status;

@@ -1,12 +1,17 @@
 using System.Net;
+using System.Net.Http.Headers;
+using Amazon.Runtime.Internal;
+using Amazon.S3;
+using QuilActors.Protocols.Services.Backups;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.BackupTargets;
 
-/// <summary>A provider's response, and what its errors mean.</summary>
-/// <param name="Body">Null for an error.</param>
-sealed record BucketReply(HttpMethod Method, HttpStatusCode Status, byte[]? Body)
+/// <summary>A provider's error, and what it means.</summary>
+sealed record BucketError(HttpMethod Method, HttpStatusCode Status)
 {
+    const int ReasonCharsMax = 200;
+
     public string? Code { get; init; }
 
     /// <summary>The provider's own explanation, if it is safe to print.</summary>
@@ -49,6 +54,30 @@ sealed record BucketReply(HttpMethod Method, HttpStatusCode Status, byte[]? Body
 
     /// <summary>S3 has no code for this, so each provider has its own, or only a sentence.</summary>
     bool IsOverLimit => Mentions("quota") || Mentions("cap exceeded") || Mentions("StorageFull");
+
+    public static BucketError Of(HttpMethod method, AmazonS3Exception error, BackupTarget target, DateTimeOffset now)
+    {
+        var response = (error.InnerException as HttpErrorResponseException)?.Response;
+        _ = RetryConditionHeaderValue.TryParse(response?.GetHeaderValue("Retry-After"), out var retry);
+        return new(method, error.StatusCode)
+        {
+            Code = NameIn(error.ErrorCode),
+            Reason = ReasonIn(error.Message, target),
+            Region = NameIn(response?.GetHeaderValue(BucketHandler.RegionHeader)),
+            RetryAfter = retry?.Delta ?? (retry?.Date - now) ?? default,
+        };
+    }
+
+    static string? NameIn(string? text)
+        => text is { Length: > 0 and <= 64 } && text.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')
+            ? text : null;
+
+    /// <summary>Leaves out a text that repeats the request's credentials, and the SDK's substitute for none.</summary>
+    static string? ReasonIn(string text, BackupTarget target)
+        => string.IsNullOrWhiteSpace(text) || text.StartsWith("Error making request with", StringComparison.Ordinal)
+            || text.Contains(target.AccessKeyId!, StringComparison.Ordinal)
+            || text.Contains(target.SecretAccessKey!, StringComparison.Ordinal) ? null
+            : string.Concat(text.Trim().Take(ReasonCharsMax).Select(static c => c is >= ' ' and <= '~' ? c : ' '));
 
     bool Mentions(string words) => $"{Code} {Reason}".Contains(words, StringComparison.OrdinalIgnoreCase);
 }
