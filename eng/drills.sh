@@ -86,6 +86,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" stacks-move compose,volumes eng/stacks/docker.sh move "${stacks[@]}"
   "$1" stacks-upgrade compose,upgrades eng/stacks/upgrade.py "$old" "${stacks[@]}"
   "$1" stacks-limits compose,servers eng/stacks/limits.py
+  "$1" postgres compose,volumes,backup eng/stacks/postgres.py "${stacks[@]}" --rows "$(size 100000 5000000)"
   "$1" windows compose,builds eng/release/wine.py ${RELEASE:+"$RELEASE"}
   "$1" soak-tests soak env QUIL_PRECOMPILE=1 QUIL_SEEDS="$(size 3 100)" QUIL_CUTS="$(size 3 50)" ./quil test --soak
 }

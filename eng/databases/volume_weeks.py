@@ -73,7 +73,7 @@ class Drill:
         home.insist("app", "volume", "prune", APP)
         home.check_files(BRANCH)
         self.check_rows(BRANCH, rows)
-        home.quil("app", "rm", BRANCH, "--with-data")
+        home.quil("app", "rm", BRANCH, "--purge")
 
     def rotation(self) -> None:
         (words := self.home.work / "words").write_text(self.home.quil("account", "phrase", "--new"))

@@ -2,7 +2,8 @@
 """Makes the images of the stacks' drill: Debian 12's programs with the names, users, folders and entry scripts of the
 official images. It needs root, the tools of .ci/run, gosu, mariadb-client-core, php-mysql and php-xml, and downloads
 further packages. SOURCES holds clones of docker-library's postgres, redis and wordpress, of MariaDB's mariadb-docker,
-and the program gitea. An image that STORE already has is kept."""
+and the program gitea. PostgreSQL 18 comes from conda-forge, with micromamba. An image that STORE already has is kept.
+"""
 import argparse
 import os
 import shutil
@@ -15,6 +16,7 @@ from layers import SEARCH_PATH, Layer, registry, run, write_layout
 
 HERE = Path(__file__).resolve().parent
 ENTRY = "/usr/local/bin/docker-entrypoint.sh"
+CONDA_PREFIX = "/opt/postgresql"
 Recipe = Callable[[Layer, Path], None]
 
 
@@ -43,11 +45,33 @@ def postgres(layer: Layer, sources: Path) -> None:
     layer.installed("tzdata", "/(UTC|GMT)$")
     with layer.at("/usr/share/postgresql/15/postgresql.conf.sample").open("a") as settings:
         settings.write("listen_addresses = '*'\n")
+    postgres_frame(layer, sources)
+    layer.folder("/var/lib/postgresql/data", 999, 0o1777)
+
+
+def postgres_frame(layer: Layer, sources: Path) -> None:
     layer.users(postgres=(999, "/var/lib/postgresql"))
-    for path in ("/var/lib/postgresql", "/var/lib/postgresql/data", "/run/postgresql"):
-        layer.folder(path, 999, 0o3777 if path.startswith("/run") else 0o1777)
+    layer.folder("/var/lib/postgresql", 999, 0o1777)
+    layer.folder("/run/postgresql", 999, 0o3777)
     layer.folder("/docker-entrypoint-initdb.d")
     layer.write(ENTRY, (sources / "postgres/docker-entrypoint.sh").read_text())
+
+
+def postgres_tools(layer: Layer, _: Path) -> None:
+    layer.installed("postgresql-client-15", "/bin/pg_(dumpall|restore)$")
+
+
+def postgres18(layer: Layer, sources: Path) -> None:
+    prefix = layer.at(CONDA_PREFIX)
+    run("micromamba", "create", "--yes", "--quiet", "--always-copy", "--prefix", prefix,
+        "--relocate-prefix", CONDA_PREFIX, "--channel", "conda-forge", "postgresql=18")
+    for unneeded in ("conda-meta", "include", "man", "share/doc", "share/man", "share/terminfo"):
+        shutil.rmtree(prefix / unneeded, ignore_errors=True)
+    for static in prefix.glob("lib/*.a"):
+        static.unlink()
+    with next(prefix.rglob("postgresql.conf.sample")).open("a") as settings:
+        settings.write("listen_addresses = '*'\n")
+    postgres_frame(layer, sources)
 
 
 def redis(layer: Layer, sources: Path) -> None:
@@ -160,6 +184,14 @@ IMAGES = {
     "busybox": Image("busybox:latest", [], "sh"),
     "postgres": Image("postgres:15 postgres:17", [shell, postgres], "postgres", "5432", "/var/lib/postgresql/data",
                       "PGDATA=/var/lib/postgresql/data PG_MAJOR=15", {"StopSignal": "SIGINT"}),
+    "postgres15": Image("example/postgres:15", [shell, postgres, postgres_tools], "postgres", "5432",
+                        "/var/lib/postgresql/data", "PGDATA=/var/lib/postgresql/data PG_MAJOR=15",
+                        {"StopSignal": "SIGINT"}),
+    "postgres18": Image("example/postgres:18", [shell, postgres18], "postgres", "5432", "/var/lib/postgresql", more={
+        "StopSignal": "SIGINT",
+        "Env": [f"PATH={SEARCH_PATH}:{CONDA_PREFIX}/bin", "LANG=C.UTF-8", "PGDATA=/var/lib/postgresql/18/docker",
+                "PG_MAJOR=18"],
+    }),
     "redis": Image("redis:7", [shell, redis], "redis-server", "6379", "/data", more={"WorkingDir": "/data"}),
     "mariadb": Image("mariadb:10.11 mysql:8.4", [shell, mariadb], "mariadbd", "3306", "/var/lib/mysql",
                      "MARIADB_INITDB_SKIP_TZINFO=1"),

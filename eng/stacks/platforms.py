@@ -59,7 +59,7 @@ class Nodes:
         return self.app("logs", "--since", "1h")[-12_000:] + self.app("ps")
 
     def remove(self) -> None:
-        self.app("rm", "--with-data")
+        self.app("rm", "--purge")
 
     def primary(self) -> str:
         def ready() -> list[str]:

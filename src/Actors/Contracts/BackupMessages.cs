@@ -24,6 +24,12 @@ sealed record MakeBackup(bool ReadsAll = false) : BackupRequest;
 /// <summary>Answer: a list of <see cref="StoredBackupView"/>.</summary>
 sealed record ListBackups : BackupRequest;
 
+/// <summary>Answer: the backup, opened with this member's keys. The asker must dispose of its store.</summary>
+/// <param name="Target">Null for that of the schedule.</param>
+/// <param name="Id">Null for the newest.</param>
+[Secret]
+sealed record OpenBackup(BackupTarget? Target, string? Id) : BackupRequest;
+
 /// <summary>Answer: a list of <see cref="PrunedHistoryView"/>, once this member's table has caught up.</summary>
 sealed record ListPrunes : BackupRequest;
 

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Apps;
 
-/// <summary><c>quil app rollback|disable|enable|rm</c>.</summary>
+/// <summary><c>quil app rollback|disable|enable|rm|undelete</c>.</summary>
 static class ChangeVerbs
 {
     public static Command Rollback(CliContext context)
@@ -44,18 +44,44 @@ static class ChangeVerbs
     public static Command Remove(CliContext context)
     {
         var app = new AppArgument();
-        var withData = new Option<bool>("--with-data") { Description = "also delete its database and actors' state" };
+        var withData = new Option<bool>("--with-data")
+        { Description = "also delete its data; a database or volume can be brought back for seven days" };
+        var purge = new Option<bool>("--purge")
+        { Description = "delete its data for good, and what was deleted earlier under its name" };
         var (yes, discard) = (new Option<bool>("--yes") { Description = "do not ask" }, new DiscardOption());
         return Verb.Ask(context, "rm", "Delete an app with its versions and secrets",
             async (parsed, admin, _, cancel) =>
             {
-                if (parsed.GetValue(withData) && context.IsInteractive && !parsed.GetValue(yes)
-                    && !await context.AgreesAsync(
-                        $"This deletes {parsed.GetValue(app)} with all its data and their history. Continue?", cancel))
+                var purges = parsed.GetValue(purge);
+                var deletesData = purges || parsed.GetValue(withData);
+                var question = $"This deletes {parsed.GetValue(app)} with all its data and their history. " + (purges
+                    ? "Nothing that it or an earlier app of this name had can be brought back. Continue?"
+                    : "Its code, secrets and actors' state cannot be brought back. Continue?");
+                if (deletesData && context.IsInteractive && !parsed.GetValue(yes)
+                    && !await context.AgreesAsync(question, cancel))
                     throw new CliException(ExitCode.Failed, "Declined", "nothing was deleted");
-                var route = app.Route(parsed, AppRoutes.Delete).With(AppRoutes.WithData, parsed.GetValue(withData));
+                var route = app.Route(parsed, AppRoutes.Delete).With(AppRoutes.WithData, deletesData)
+                    .With(AppRoutes.Purge, purges);
                 var change = await admin.CallAsync(discard.Route(parsed, route), cancel);
                 ChangeClient.Report(context, parsed, change, $"{change.Name} is deleted");
-            }, app, withData, yes, discard);
+            }, app, withData, purge, yes, discard);
+    }
+
+    public static Command Undelete(CliContext context)
+    {
+        var app = new Argument<string>("app")
+        { Description = "the app's name, or that of earlier data in `quil app volume ls` or `quil app db ls`" };
+        var other = new Option<string?>("--as") { Description = "keep it under another name", HelpName = "app" };
+        return Verb.Ask(context, "undelete", "Bring back the data that was deleted with an app",
+            async (parsed, admin, print, cancel) =>
+            {
+                var route = AppDatabaseRoutes.Undelete.With(AppDatabaseRoutes.Deleted, parsed.GetValue(app))
+                    .With(AppDatabaseRoutes.As, parsed.GetValue(other));
+                var data = await admin.CallAsync(route, cancel);
+                print.One(data, AppDatabaseJson.Default.AppDatabaseView,
+                    ("app", data.App), ("size", Units.Bytes(data.Bytes)), ("changed", print.Time(data.Changed)));
+                context.Say(parsed, "the data is back; to use it, run "
+                    + $"`quil app deploy --name {data.App} --adopt-data` with the app's earlier flags");
+            }, app, other);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Cli.Apps;
 
@@ -6,7 +7,8 @@ namespace QuilActors.Cli.Apps;
 /// </summary>
 sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient admin, string app, long rollout)
 {
-    const string ReleasePrefix = "[release]";
+    /// <summary>The code of a rollout that has ended without a switch.</summary>
+    public const string Failed = "RolloutFailed";
 
     /// <summary>The rollout does not depend on this command, and outlasts an election or a restart of the node.
     /// </summary>
@@ -21,6 +23,9 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
 
     public bool IsStack { get; init; }
 
+    /// <summary>The process whose output a deploy shows.</summary>
+    public string Shown { get; init; } = AppProcess.ReleaseType;
+
     public static string WithOutput(string message, IReadOnlyCollection<string> lines)
         => lines.Count == 0 ? message : $"{message}\nits last output:\n  {string.Join("\n  ", lines)}";
 
@@ -30,7 +35,7 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
         try
         {
             var end = await WaitAsync(cancel);
-            return end.Result ?? throw new CliException(ExitCode.Failed, "RolloutFailed",
+            return end.Result ?? throw new CliException(ExitCode.Failed, Failed,
                 WithOutput($"version {end.Version} of {app} did not start: {end.Error}", end.Output),
                 $"`quil app logs {app}` has the full output, and `quil app ps {app}` shows what still runs");
         }
@@ -95,7 +100,7 @@ sealed class RolloutFollower(CliContext context, ParseResult parsed, AdminClient
                 .With(AppCallRoutes.Cursor, _logCursor).With(AppCallRoutes.Limit, AppCallRoutes.Limit.Max), cancel);
             _logCursor = page.Cursor;
             foreach (var line in page.Items.Where(
-                line => line.Version == version && line.Text.StartsWith(ReleasePrefix, StringComparison.Ordinal)))
+                line => line.Version == version && line.Text.StartsWith($"[{Shown}]", StringComparison.Ordinal)))
                 context.Say(parsed, line.Text);
         }
         catch (CliException)

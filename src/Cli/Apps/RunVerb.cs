@@ -44,11 +44,11 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         }, app, command, exclusive, service, user, terminal);
     }
 
-    static AppRunRequest WithTerminal(AppRunRequest request)
+    public static AppRunRequest WithTerminal(AppRunRequest request)
         => Keyboard.Window is var (columns, rows) ? request with { Columns = columns, Rows = rows }
             : request with { Columns = 80, Rows = 24 };
 
-    async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)
+    public async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)
     {
         using var body = JsonContent.Create(request, AppViewJson.Default.AppRunRequest);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -60,7 +60,7 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
         {
             await foreach (var item in admin.LinesAsync(AppProcessRoutes.Run.With(AppRoutes.App, app), body, cancel))
             {
-                if (item.Run is { } id)
+                if (item.Run is { } id && request.HasInput)
                     input = SendInputAsync(id, keys is null ? Console.OpenStandardInput : keys.Open, ended.Token);
                 Write(item.Stdout, stdout, context.Output);
                 Write(item.Stderr, stderr, context.Error);

@@ -77,9 +77,17 @@ static class BackupCommand
         { Description = "also skip blocks that the disk or the provider fails to return, although they may be intact" };
         var sets = ConfigOptions.SetOption(
             "override where data is restored: quil.node.data or a setting under quil.journal");
-        return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
+        var one = new AppRestoreOptions(context, scheduled);
+        folder.Arity = ArgumentArity.ZeroOrOne;
+        return Verb.Plain("restore", "Restore into an empty --home, one --node, or one --app", async (parsed, cancel) =>
         {
-            var location = parsed.GetValue(folder)!;
+            if (one.Applies(parsed))
+            {
+                TargetOptions.Refuse(parsed, "does not apply to --app", sets, skip, unread);
+                return await one.RestoreAsync(parsed, parsed.GetValue(folder), cancel);
+            }
+            var location = parsed.GetValue(folder) ?? throw new CliException(ExitCode.Usage, "Usage",
+                "the backup is missing", "name its folder or target, or one app of this network's schedule with --app");
             var (home, node) = (FullPath(context.HomeOf(parsed)), parsed.GetValue(context.Options.Node));
             var skips = parsed.GetValue(unread) ? BlockSkipping.Unreadable
                 : parsed.GetValue(skip) ? BlockSkipping.Damaged : BlockSkipping.None;
@@ -112,7 +120,7 @@ static class BackupCommand
                 ? $"restored; stop the original nodes, then start these with `quil up{option}` or `quil run`"
                 : $"restored; start it with `quil lab restart {node}{option}`, `quil up{option}` or `quil run`");
             return ExitCode.Ok;
-        }, [folder, skip, unread, sets, .. scheduled.All]);
+        }, [folder, skip, unread, sets, .. scheduled.All, .. one.All]);
     }
 
     /// <summary>Whoever gives a passphrase expects a lock, and so is told even with --quiet.</summary>

@@ -54,6 +54,35 @@ sealed class RepositoryOptions(CliContext context)
         return view.Losses == 0 ? ExitCode.Ok : throw ScheduleVerbs.Incomplete(view.Losses);
     }
 
+    /// <summary>A member reads the backup with its own keys.</summary>
+    /// <param name="location">Null for the target of the schedule.</param>
+    public async Task<AppRestoreRequest> RequestForAsync(
+        ParseResult parsed, string app, string? location, CancellationToken cancel)
+    {
+        TargetOptions.Refuse(parsed, "does not apply to --app, for which the network uses its own keys", PhraseFile);
+        var request = new AppRestoreRequest(app) { Backup = parsed.GetValue(_id) };
+        if (location is null)
+        {
+            TargetOptions.Refuse(parsed, "needs the URL of a bucket", _target.All);
+            return request;
+        }
+        var isRemote = context.IsRemote(parsed);
+        if (!isRemote && !BackupTarget.IsUrl(location)
+            && File.Exists(Path.Combine(BackupCommand.FullPath(location), BackupManifest.FileName)))
+        {
+            throw new CliException(ExitCode.Usage, "Usage", "--app does not apply to a folder of `quil backup create`",
+                "name the target of a schedule, or none");
+        }
+        var target = await _target.ReadAsync(parsed, location, isRemote, cancel);
+        return request with
+        {
+            Target = target.Location,
+            AccessKeyId = target.AccessKeyId,
+            SecretAccessKey = target.SecretAccessKey,
+            Region = target.Region,
+        };
+    }
+
     string StartCommand(string home)
         => home == ServerHome.Folder ? "quil server init" : $"quil up{context.HomeOption(home)}";
 

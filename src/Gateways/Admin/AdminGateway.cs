@@ -42,6 +42,7 @@ sealed class AdminGateway
             new ServiceEndpoints(context.Services, context.Files), new AdminTokenEndpoints(context.Services),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
+            new AppPostgresEndpoints(context),
             new AppBuildEndpoints(context), new AppVariableEndpoints(context),
             new AppJobEndpoints(context), new CommandJobEndpoints(context),
             new AppReceiptEndpoints(context), new StripeEndpoints(context),

@@ -18,10 +18,14 @@ sealed class AppChangeReplies(AdminContext context)
             if (update.Rollout is not { } rollout)
                 return await WhenServedAsync(apps, update, http.RequestAborted);
             if (http.Flag(AppRoutes.Detach))
-                return ViewOf(update, apps.UrlOf(update.App.Name), new([], [])) with { Rollout = rollout };
+                return Begun(apps, update);
             var result = await FinishAsync(apps, update.App.Name, rollout, http.RequestAborted);
             return result with { Notes = [.. update.Notes, .. result.Notes] };
         });
+
+    /// <summary>A change whose rollout the client follows.</summary>
+    public static AppChangeView Begun(AppPlatform apps, AppUpdate update)
+        => ViewOf(update, apps.UrlOf(update.App.Name), new([], [])) with { Rollout = update.Rollout };
 
     /// <param name="known">The step that the caller has seen.</param>
     public async Task<AppRolloutView> ProgressAsync(

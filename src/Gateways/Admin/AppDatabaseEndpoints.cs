@@ -29,6 +29,9 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
         Restore(AppDatabaseRoutes.Restore, ImageKind.Database),
         Branch(AppDatabaseRoutes.Branch, ImageKind.Database),
         Prune(AppDatabaseRoutes.Prune, ImageKind.Database),
+        AppDatabaseRoutes.Undelete.Handle(context, (http, apps) => apps.Databases.UndeleteAsync(
+            http.PathValue(AppDatabaseRoutes.Deleted).ToLowerInvariant(),
+            http.Query(AppDatabaseRoutes.As)?.ToLowerInvariant(), http.RequestAborted)),
         AppDatabaseRoutes.Sql.HandleRaw(context, RunSqlAsync),
         AppVolumeRoutes.Disk.Handle(
             context, (http, apps) => apps.MeasureDiskAsync(http.RequestAborted)),

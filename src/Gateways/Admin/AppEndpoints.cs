@@ -107,11 +107,11 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppChangeView> RemoveAsync(HttpContext http, AppPlatform apps)
     {
-        var withData = http.Flag(AppRoutes.WithData);
-        if (!withData)
+        var (withData, purges) = (http.Flag(AppRoutes.WithData), http.Flag(AppRoutes.Purge));
+        if (!withData && !purges)
             await new FileGuard(context, http).CheckStopAsync();
         var update = await apps.Deployer.RemoveAsync(
-            http.Deployer(), AppRequests.Name(http), withData, http.RequestAborted);
+            http.Deployer(), AppRequests.Name(http), withData, http.RequestAborted, purges);
         return await AppChangeReplies.ReplyAsync(update, url: null,
             () => apps.Client.WaitForRemovalAsync(update.App.Name, update.App.Serial, http.RequestAborted));
     }

@@ -1,6 +1,4 @@
 using System.Globalization;
-using Microsoft.AspNetCore.WebUtilities;
-using Microsoft.Net.Http.Headers;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Consensus;
@@ -12,8 +10,6 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Routes that deploy process apps, and list, restart and scale their instances.</summary>
 sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
 {
-    const int BoundaryCharsMax = 70, PartBufferBytes = 64 << 10;
-
     readonly AppChangeReplies _changes = new(context);
 
     public string Name => "app-process";
@@ -38,14 +34,10 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
         => long.TryParse(http.PathValue(AppProcessRoutes.Rollout), CultureInfo.InvariantCulture, out var id) && id > 0
             ? id : throw AdminException.BadRequest("a rollout is a positive number");
 
-    async Task<AppManifest> ReadBuildAsync(HttpContext http, AppPlatform apps, Stream json)
+    async Task<AppManifest> ResolveAsync(HttpContext http, AppPlatform apps, ProcessBuild build)
     {
-        var build = await AdminRequest.ReadJsonAsync(
-            json, AppProcessRoutes.Check.Request, AppProcessRoutes.RequestBytesMax, http.RequestAborted);
-        var manifest = build?.IsComplete() == true
-            ? await apps.ProcessDeployer.ResolveAsync(
-                build, MayRunAsync, http.RequestAborted, AdminCaller.Of(http).Build)
-            : throw AdminException.BadRequest("a build is a JSON object with name and process, and without nulls");
+        var manifest = await apps.ProcessDeployer.ResolveAsync(
+            build, MayRunAsync, http.RequestAborted, AdminCaller.Of(http).Build);
         // A deploy token can add no port, and must not learn which are in use.
         if (AdminCaller.Of(http).Token?.App is null)
             apps.RequireTcpPorts(manifest);
@@ -64,7 +56,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppCheckView> CheckAsync(HttpContext http, AppPlatform apps)
     {
-        var manifest = await ReadBuildAsync(http, apps, http.Request.Body);
+        var manifest = await ResolveAsync(http, apps, await BuildUpload.ReadBuildAsync(http, http.Request.Body));
         var missing = await apps.ProcessDeployer
             .CheckAsync(http.Deployer(), manifest, PoolOf(http), http.RequestAborted);
         await new FileGuard(context, http).CheckDeployAsync(manifest, PoolOf(http));
@@ -109,17 +101,10 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             ?? throw AdminException.BadRequest($"{name} is the app's own process; {otherwise}");
     }
 
-    async Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
-    {
-        var malformed = AdminException.BadRequest("the body must be multipart/form-data that begins with `build`");
-        var boundary = HeaderUtilities.RemoveQuotes(http.Request.GetTypedHeaders().ContentType?.Boundary ?? "");
-        if (boundary.Length is 0 or > BoundaryCharsMax)
-            throw malformed;
-        var parts = new MultipartReader(boundary.Value!, http.Request.Body, PartBufferBytes);
-        try
+    Task<AppUpdate> DeployAsync(HttpContext http, AppPlatform apps)
+        => BuildUpload.ReadAsync(http, async (build, next) =>
         {
-            var manifest = await NextAsync() is { Name: AppProcessRoutes.BuildPart } first
-                ? await ReadBuildAsync(http, apps, first.Content) : throw malformed;
+            var manifest = await ResolveAsync(http, apps, build);
             await KeptDataGuard.CheckAsync(context, http, manifest);
             var options = new DeployOptions
             {
@@ -128,28 +113,8 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
                 TakesFilesOf = await new FileGuard(context, http).CheckDeployAsync(manifest, PoolOf(http)),
             };
             return await apps.ProcessDeployer
-                .DeployAsync(http.Deployer(), manifest, options, NextAsync, http.RequestAborted);
-        }
-        catch (Exception refused) when (refused is Refusal or AdminException { Status: 409 })
-        {
-            // A client that is still sending would see a broken connection instead of the cause.
-            await http.Request.Body.DrainAsync(http.RequestAborted);
-            throw;
-        }
-
-        async Task<UploadPart?> NextAsync()
-        {
-            try
-            {
-                return await parts.ReadNextSectionAsync(http.RequestAborted) is { } part
-                    ? new($"{part.GetContentDispositionHeader()?.Name}".Trim('"'), part.Body) : null;
-            }
-            catch (Exception fault) when (fault is IOException or InvalidDataException)
-            {
-                throw malformed;
-            }
-        }
-    }
+                .DeployAsync(http.Deployer(), manifest, options, next, http.RequestAborted);
+        });
 
     Task<Answer> AskAsync(HttpContext http, Call call) => context.Services!.AskAsync(call, http.RequestAborted);
 

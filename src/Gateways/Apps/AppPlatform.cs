@@ -131,6 +131,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
             DiskFaults = ports.Databases?.DiskFaults,
         }, IsBackingUp, Client.FindMembersAsync));
 
+    public AppRestore Restore
+        => new(node, DatabaseTools, Deployer, Files, TempFolder, bytes => SpareBytes(DiskUse.NewData) >= bytes);
+
     public SqlRouter Sql => Instances.Sql;
 
     public AppUrls Urls => new(Domain, Advertised().Port, Advertised().IsSecure);

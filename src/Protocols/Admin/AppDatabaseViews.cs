@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>An app's database or volume, as a majority has stored it.</summary>
-/// <param name="State">replicating, starting, failing, asleep, stopped, or unused if no app has it.</param>
+/// <param name="State">replicating, starting, failing, asleep, stopped, unused if no app has it, or deleted.</param>
 /// <param name="Primary">The node that has the file open; absent if none has.</param>
 /// <param name="Position">The number of the last replicated batch of commits.</param>
 /// <param name="Changed">The time of that batch.</param>
@@ -119,6 +119,7 @@ sealed record AppSpaceView(string App, long FilesBytes, long HistoryBytes, long 
 [JsonSerializable(typeof(AppDatabaseChangeView))]
 [JsonSerializable(typeof(AppHistoryView))]
 [JsonSerializable(typeof(AppDiskView))]
+[JsonSerializable(typeof(AppPostgresView))]
 [JsonSerializable(typeof(SqlRequest))]
 [JsonSerializable(typeof(SqlEvent))]
 sealed partial class AppDatabaseJson : JsonSerializerContext;

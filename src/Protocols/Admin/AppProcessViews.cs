@@ -100,7 +100,7 @@ sealed record AppCheckView(IReadOnlyList<string> Missing, bool HasDatabase, stri
     public IReadOnlyDictionary<string, string>? Digests { get; init; }
 }
 
-/// <param name="Image">Its name in a registry. The major version stays as it was when the service was added.</param>
+/// <param name="Image">Its name in a registry. It stays until a deploy names another.</param>
 /// <param name="IsStored">Whether the build or the live version has that image.</param>
 sealed record AppAddOnView(string Name, string Image, bool IsStored);
 

@@ -116,7 +116,7 @@ sealed record AppVersionView(int Version, Instant Deployed, string User)
     /// <summary>The first line of the commit's message.</summary>
     public string? Subject { get; init; }
 
-    /// <summary>The version whose files it has, if only the app's access was changed.</summary>
+    /// <summary>The version whose files it has, if only the app's access or database server was changed.</summary>
     public int? CopyOf { get; init; }
 }
 

@@ -3,6 +3,42 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
+/// <summary>Restores one app from a scheduled backup.</summary>
+/// <param name="App">Its name in the backup.</param>
+sealed record AppRestoreRequest(string? App)
+{
+    /// <summary>Makes a private copy of this name, and leaves the app alone.</summary>
+    public string? As { get; init; }
+
+    /// <summary>The id of a backup; by default the newest.</summary>
+    public string? Backup { get; init; }
+
+    /// <summary>A folder on this node's machine, or a bucket's URL; by default that of the schedule.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>Required with a bucket as the target.</summary>
+    public string? AccessKeyId { get; init; }
+
+    /// <summary>Required with a bucket as the target.</summary>
+    public string? SecretAccessKey { get; init; }
+
+    /// <summary>The bucket's region, if its server does not name it.</summary>
+    public string? Region { get; init; }
+
+    public override string ToString() => $"{App}";
+}
+
+/// <summary>An app after its restore.</summary>
+/// <param name="Backup">The id of the backup.</param>
+/// <param name="Made">The time of its contents.</param>
+/// <param name="Data">Present if only its database or volume was restored.</param>
+/// <param name="Created">Present if the app did not exist. Its `rollout` starts it.</param>
+sealed record AppRestoreView(string Backup, Instant Made, AppDatabaseChangeView? Data, AppChangeView? Created)
+{
+    /// <summary>Whether the data is a volume, and not a database.</summary>
+    public bool IsVolume { get; init; }
+}
+
 /// <summary>Sets the schedule of backups. An absent field keeps its value.</summary>
 sealed record BackupScheduleRequest
 {
@@ -99,6 +135,8 @@ sealed record PrunedHistoryView(string App, long PrunedTo);
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, Converters = [typeof(InstantConverter)])]
 [JsonSerializable(typeof(BackupScheduleRequest))]
 [JsonSerializable(typeof(BackupStatusView))]
+[JsonSerializable(typeof(AppRestoreRequest))]
+[JsonSerializable(typeof(AppRestoreView))]
 [JsonSerializable(typeof(ItemList<StoredBackupView>))]
 [JsonSerializable(typeof(ItemList<PrunedHistoryView>))]
 sealed partial class BackupAdminJson : JsonSerializerContext;

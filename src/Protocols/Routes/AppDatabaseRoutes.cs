@@ -15,6 +15,15 @@ static class AppDatabaseRoutes
 
     public static readonly RouteParameter NewApp = new("name", "The name of the new app.");
 
+    public static readonly RouteParameter Deleted = new(
+        "deleted", "The app's name for the data that it had last, or a name from the list of databases or volumes.");
+
+    public static readonly RouteParameter As = new("as", "Another name than that of its app.");
+
+    public static readonly AdminRoute<AppDatabaseView> Undelete = new(
+        "POST deleted-data/{deleted}/undelete", "Bring back a deleted database or volume", AppDatabaseJson.Default)
+    { Commands = "quil app undelete", Parameters = [Deleted, As] };
+
     public static readonly AdminRoute<AppDatabasePageView> List = new(
         "GET databases", "List the databases of apps", AppDatabaseJson.Default)
     { Commands = "quil app db ls", Parameters = [AppRoutes.Cursor], Right = AdminRight.Read };

@@ -10,7 +10,10 @@ static class AppRoutes
     public static readonly RouteParameter App = new("app", "The app's name.");
 
     public static readonly FlagParameter WithData = new(
-        "withData", "Required if its actors have state, which is deleted too.");
+        "withData", "Deletes its data too. Required if its actors have state, which cannot be brought back.");
+
+    public static readonly FlagParameter Purge = new(
+        "purge", "Deletes its data for good, and also what was deleted earlier under this name.");
 
     public static readonly NumberParameter Version = new(
         "version", "Default: the version that the live one replaced.", Min: 1, Max: int.MaxValue);
@@ -57,7 +60,7 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Delete = new(
         "DELETE apps/{app}", "Delete an app", AppViewJson.Default)
-    { Commands = "quil app rm", Parameters = [App, WithData, DiscardFiles], IsLongRunning = true };
+    { Commands = "quil app rm", Parameters = [App, WithData, Purge, DiscardFiles], IsLongRunning = true };
 
     public static readonly AdminRoute<AppChangeView> Rollback = new(
         "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)

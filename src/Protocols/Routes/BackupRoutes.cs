@@ -27,6 +27,17 @@ static class BackupRoutes
         "GET backups", "List the backups in the target", BackupAdminJson.Default)
     { Commands = "quil backup ls", IsLongRunning = true };
 
+    public static readonly AdminRoute<AppRestoreRequest, AppRestoreView> RestoreApp = new(
+        "POST backups/restores", "Restore one app into this network", BackupAdminJson.Default)
+    {
+        Commands = "quil backup restore",
+        RequestBytesMax = 16 << 10,
+        RequiredFields = ["app"],
+        IsLongRunning = true,
+        Remark = "An app that exists gets only its data, and keeps its history. A process app that does not exist also "
+            + "gets its live version, secrets and domains.",
+    };
+
     public static readonly AdminRoute<ItemList<PrunedHistoryView>> ListPrunes = new(
         "GET backups/prunes", "List how far the histories of apps were pruned", BackupAdminJson.Default)
     { Commands = "quil backup create" };

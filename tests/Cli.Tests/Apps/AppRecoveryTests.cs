@@ -49,6 +49,36 @@ public sealed class AppRecoveryTests(SingleNodeNetwork network) : IDisposable
         await check(network);
     }
 
+    [ProcessFact(NotesApp.Needs, FilesApp.Needs)]
+    public async Task One_app_of_a_scheduled_backup_gets_back_its_data_or_comes_back_whole()
+    {
+        await using TestApp rows = await NotesApp.DeployAsync(network, "one-rows"), copy = new(network, "one-copy");
+        await using var files = await FilesApp.DeployAsync(network, "one-files");
+        await rows.CommandAsync("db shell", "create table bulk as select randomblob(3000000)");
+        await files.SetSecretAsync("TOKEN", "abc");
+        await Task.WhenAll(rows.GetAsync("/a"), files.GetAsync("/a"));
+        await network.MustAsync("backup", "schedule", _backups.FullName);
+        await network.MustAsync("backup", "now");
+        await network.MustAsync("backup", "unschedule");
+        await Task.WhenAll(rows.GetAsync("/b"), files.CommandAsync("rm", "--purge"));
+
+        await RestoreAsync(rows, "--as", copy.Name);
+        Assert.Equal(("a b", "a"), (await rows.GetAsync(), await NotesApp.ReadAsync(copy)));
+        Assert.Contains("to undo it", (await RestoreAsync(rows)).Output);
+        await RestoreAsync(files);
+        Assert.Equal(("a", "shipped a"), (await rows.GetAsync(), await files.GetAsync()));
+        Assert.Equal("abc", (await network.MustAsync("app", "run", files.Name, "printenv", "TOKEN")).Trim());
+
+        File.Delete(Directory.GetFiles($"{_backups}/packs", "*", SearchOption.AllDirectories)
+            .MaxBy(static pack => new FileInfo(pack).Length)!);
+        await rows.GetAsync("/c");
+        Assert.Matches("missing or damaged", (await RestoreAsync(rows)).Error);
+        Assert.Equal("a c", await rows.GetAsync());
+
+        Task<(int Exit, string Output, string Error)> RestoreAsync(TestApp app, params string[] more)
+            => network.RunAsync("", ["backup", "restore", _backups.FullName, "--app", app.Name, .. more]);
+    }
+
     public void Dispose() => _backups.Delete(recursive: true);
 
     static Task<int> DeployAsync(TestApp app, string version) => app.Write("www/page.txt", version).WriteScript(

@@ -44,6 +44,12 @@ public sealed class DatabaseToolTests(RunningNetwork network)
         await app.CommandAsync("rm", "--discard-files");
         await app.CommandAsync("rm", "--with-data");
         await RefusedAsync("no database", "show", app.Name);
+        Assert.Matches(@"history~\w+\s+deleted", await network.MustAsync("app", "db", "ls"));
+        await app.CommandAsync("undelete");
+        await network.MustAsync("app", "deploy", app.Folder, "--adopt-data");
+        Assert.Equal("a b", await app.GetAsync());
+        await app.CommandAsync("rm", "--purge");
+        Assert.Matches("no deleted data", (await network.RunAsync("", "app", "undelete", app.Name)).Error);
     }
 
     [ProcessFact(NotesApp.Needs)]

@@ -140,7 +140,7 @@ sealed class TestApp(RunningNetwork network, string name) : IAsyncDisposable
         _http.Dispose();
         await network.PrepareForCleanupAsync();
         // The result is ignored: the test may have removed the app, and an error here would hide the test's own.
-        await network.RunAsync("", "app", "rm", name, "--with-data");
+        await network.RunAsync("", "app", "rm", name, "--purge");
     }
 
     async Task<string> TextAsync(HttpMethod method, string path, HttpContent? body, int node)

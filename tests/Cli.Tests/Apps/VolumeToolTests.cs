@@ -67,6 +67,8 @@ public sealed class VolumeToolTests(RunningNetwork network)
     [Theory]
     [InlineData("./app ./app/uploads/a", "/app/uploads", null, "/")]
     [InlineData("./ ./a", "/data", null, "/data")]
+    [InlineData(".quil/password volumes/postgres/a volumes/dropped/a", "/volumes/postgres", null, "/")]
+    [InlineData(".quil/password volumes/mysql/a", "/volumes/postgres", null, null)]
     [InlineData("data/a b", "/data", "/data/", "/data/")]
     [InlineData("data/a b", "/data", null, null)]
     [InlineData("a", "/data /files", null, null)]

@@ -61,7 +61,7 @@ await withBrowser(async newPage => {
   await page.keyboard.press("Escape");
   await tab("Deploys");
   await act("Roll back: version 1");
-  await see(deploy("version 1 with other access"), /^Live$/);
+  await see(deploy("version 1 with other settings"), /^Live$/);
   await see(head, "Private");
 
   // A change that would discard the app's files needs a consent of its own.

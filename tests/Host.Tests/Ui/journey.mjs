@@ -142,7 +142,7 @@ await withBrowser(async newPage => {
   await act("Change: Outbound access", { "Outbound access": { choice: "Nothing" } });
   await see("Access", /^Nothing$/);
   await tab("Deploys");
-  await see(deploy(good).first(), "version 1 with other access");
+  await see(deploy(good).first(), "version 1 with other settings");
   await see(deploy(good).first(), /^Live$/);
   await tab("Settings");
 

@@ -52,7 +52,7 @@ public sealed class DatabaseBranchTests : ProcessTest
 
     void Remove(List<string> apps)
     {
-        apps.ForEach(app => Net.Call(AppCalls.Remove(app, withData: true)).Open());
+        apps.ForEach(app => Net.Call(AppCalls.Remove(app, withData: true, purges: true)).Open());
         Net.Run(110);
     }
 

@@ -123,7 +123,7 @@ public sealed class DatabaseReplicationTests : ProcessTest
         Net.Run(35);
         Assert.Single(Net.Apps.DatabaseFolders);
 
-        Net.Call(AppCalls.Remove(App, withData: true)).Open();
+        Net.Call(AppCalls.Remove(App, withData: true, purges: true)).Open();
         Net.Run(35);
 
         Assert.Empty(Net.Apps.DatabaseFolders);

@@ -112,6 +112,38 @@ public sealed class StackTests : ProcessTest
     }
 
     [Fact]
+    public void An_upgrade_of_postgres_leaves_no_trace_unless_the_app_starts_and_is_repeated_after_a_lost_node()
+    {
+        var db = Db with { Reference = "postgres:17", Mounts = [new(MountKind.Volume, PostgresServer.DefaultData)] };
+        RollOut(Deploy(Stack(Site, db)));
+        Write("a");
+        Processes.Programs["sh"] = async step =>
+        {
+            Assert.Single(Processes.Running);
+            Net.Apps.DatabaseOf(step).Append("step");
+            await step.SleepAsync(2);
+            return 0;
+        };
+        _isDbHealthy = false;
+        var failing = Upgrade();
+        Net.Run(120);
+        Assert.Matches("ServiceFailed", Finish(failing).Error);
+        _isDbHealthy = true;
+        Net.Run(20);
+        Assert.Equal("a b", Write("b"));
+
+        var (rollout, first) = (Upgrade(), Find("sh"));
+        World.After(TimeSpan.Zero, () => first.Node.Crash(CrashMode.KeepJournal));
+        Assert.Null(Finish(rollout).Error);
+        Net.Run(2);
+
+        Assert.Equal("a b step step c", Write("c"));
+
+        long Upgrade() => Begin(AppCalls.UpgradePostgres(App, service: null, db with { Reference = "postgres:18" },
+            AppCalls.Read<UploadLease>(Net.Call(FileCleanup.BeginUpload(), Via)).Id));
+    }
+
+    [Fact]
     public void A_failed_first_deploy_stops_all_services_and_a_restart_restarts_them()
     {
         var broken = Of("job", "fail") with { Restart = RestartPolicy.OnFailure, RestartsMax = 1 };

@@ -131,7 +131,7 @@ public sealed class HostedAppTests : HostTest
         var cutOff = Standby;
         var heal = World.Net.Isolate(cutOff.Node);
 
-        Call(AppCalls.Remove(App, withData: true)).Open();
+        Call(AppCalls.Remove(App, withData: true, purges: true)).Open();
         Run(150);
 
         Assert.Equal([cutOff], hosts.Where(HasCopy));

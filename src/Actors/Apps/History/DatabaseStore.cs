@@ -43,20 +43,24 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
     /// <summary>Cancels the next request, like the token.</summary>
     public Func<bool>? IsUnwanted { get; init; }
 
+    /// <summary>If set, it answers the calls instead of the service table, as for the rows of a backup.</summary>
+    public Func<Call, Answer>? Table { get; init; }
+
     public bool IsOfHost => objects.IsOfHost;
 
     public TimeSpan Now => _system.Scheduler.MonotonicClock;
 
     /// <param name="call">One of <see cref="DatabaseCalls"/>.</param>
     public Task<T> CallAsync<T>(Call call)
-        => RetryAsync(async () => DatabaseJson.Default.Decode<T>(await _table.AskAsync(call, cancel)));
+        => RetryAsync(async () => DatabaseJson.Default.Decode<T>(await AskAsync(call)));
 
     /// <param name="call">An idempotent one of <see cref="DatabaseToolCalls"/>.</param>
     public Task<T> CallToolAsync<T>(Call call)
-        => RetryAsync(async () => DatabaseToolCalls.Read<T>(await _table.AskAsync(call, cancel)));
+        => RetryAsync(async () => DatabaseToolCalls.Read<T>(await AskAsync(call)));
 
     /// <summary>Returns a refusal instead of throwing it.</summary>
-    public Task<Answer> AskAsync(Call call) => _table.AskAsync(call, cancel);
+    public Task<Answer> AskAsync(Call call)
+        => Table is null ? _table.AskAsync(call, cancel) : Task.FromResult(Table(call));
 
     /// <summary>A refusal is ignored so that it does not hide the damage.</summary>
     public Task ReportDamageAsync(RestorePlan plan) => AskAsync(DatabaseCalls.ReportDamage(plan).Idempotent());
@@ -74,11 +78,11 @@ sealed class DatabaseStore(IActorRef os, IAppObjects objects, CancellationToken 
             throw new OperationCanceledException();
     }
 
-    public async Task RunAsync(Call call) => await RetryAsync(async () => (await _table.AskAsync(call, cancel)).Open());
+    public async Task RunAsync(Call call) => await RetryAsync(async () => (await AskAsync(call)).Open());
 
     /// <summary>Runs work that belongs to the node, since a copy outlives its users.</summary>
     public Task<T> OnNodeAsync<T>(Func<DatabaseStore, Task<T>> work) => Background.OfNode(_system).RunAsync(
-        () => work(new(os, objects, Background.Stopping) { StallMax = DatabaseLimits.PauseMax }));
+        () => work(new(os, objects, Background.Stopping) { StallMax = DatabaseLimits.PauseMax, Table = Table }));
 
     public Task<ReadOnlyMemory<byte>> FetchAsync(string key)
         => GetAsync(key, static size => GC.AllocateUninitializedArray<byte>(size));

@@ -1,6 +1,7 @@
 using System.Text;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Apps;
 
@@ -68,7 +69,11 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
         var isRestart = instance.IsCandidate && Running?.Specs.App is { } earlier && earlier.Version == app.Version
             && earlier.Secrets.ToHashSet().SetEquals(app.Secrets);
         var session = database.Session!;
-        var password = Running?.Password ?? await ReadPasswordAsync(session.Volume!);
+        var maintenance = instance.IsCandidate ? instance.Plan?.Rollout?.Maintenance : null;
+        Invariant.Require(maintenance is null || (Running is null && database.HoldsVolume),
+            "no service runs during a maintenance, and its changes wait for the switch");
+        var password = maintenance?.Kind == MaintenanceKind.Password ? await WritePasswordAsync(session.Volume!)
+            : Running?.Password ?? await ReadPasswordAsync(session.Volume!);
         var specs = new ServiceSpecs(app, password, scope.AwsVariablesOf(app), instance.Node)
         {
             Url = scope.Ports.UrlOf(app.Name),
@@ -82,6 +87,8 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
                 await StartDependenciesAsync(Running, target, throwIfInterrupted);
             return false;
         }
+        if (maintenance is not null)
+            await new MaintenanceRun(scope, instance, Running).RunAsync(maintenance, throwIfInterrupted);
         var completed = instance.IsCandidate ? [] : instance.Plan?.Completed?.Split(' ') ?? [];
         var applying = Running.ApplyAsync(
             specs.Stack.Services, service => isRestart && service.Exports.Count == 0, completed, throwIfInterrupted);
@@ -192,13 +199,18 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
 
     string RandomText() => Convert.ToHexStringLower(scope.RandomBytes(PasswordBytes));
 
-    /// <summary>A new one precedes in the log all data that it protects.</summary>
     async Task<string> ReadPasswordAsync(IVolumeFile volume)
     {
         using var stored = new MemoryStream();
         if (await volume.SizeOfAsync(ServiceSpecs.PasswordFile) is > 0 and <= PasswordBytesMax
             && await volume.TryReadFileAsync(ServiceSpecs.PasswordFile, stored))
             return Encoding.UTF8.GetString(stored.ToArray()).Trim();
+        return await WritePasswordAsync(volume);
+    }
+
+    /// <summary>A new one precedes in the log all data that it protects.</summary>
+    async Task<string> WritePasswordAsync(IVolumeFile volume)
+    {
         var password = RandomText();
         using var content = new MemoryStream(Encoding.UTF8.GetBytes(password));
         await volume.WriteFileAsync(ServiceSpecs.PasswordFile, content);

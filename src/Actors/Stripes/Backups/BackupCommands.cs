@@ -43,6 +43,7 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
         UnscheduleBackups => await UnscheduleAsync(),
         MakeBackup make => StatusOf(await MakeAsync(make.ReadsAll)),
         ListBackups => await ListAsync(),
+        OpenBackup open => await OpenAsync(open),
         ListPrunes => await ListPrunesAsync(),
         _ => (object)StatusOf(await FindAsync()),
     };
@@ -147,13 +148,47 @@ sealed class BackupCommands(ActorSystem system, StorageScope scope, BackupMember
         return new(pruned.Select(static one => new PrunedHistoryView(one.App, one.PrunedTo)).ToList());
     }
 
-    async Task<ItemList<StoredBackupView>> ListAsync()
+    async Task<BackupTarget> RequireTargetAsync()
     {
         var (schedule, state) = await RequireAsync();
-        if (state.FolderOwner is { } owner && owner.Key != member.Key)
-            throw new Refusal(Refusal.Invalid, $"the folder {schedule.Target} is on {owner.Name}; ask that member");
-        using var store = scope.Ports.OpenBackups(schedule.Target, Background.Stopping);
+        return state.FolderOwner is { } owner && owner.Key != member.Key
+            ? throw new Refusal(Refusal.Invalid, $"the folder {schedule.Target} is on {owner.Name}; ask that member")
+            : schedule.Target;
+    }
+
+    async Task<ItemList<StoredBackupView>> ListAsync()
+    {
+        using var store = scope.Ports.OpenBackups(await RequireTargetAsync(), Background.Stopping);
         var runs = await BackupRepository.RunsInAsync(store, BackupRunId.Manifests);
         return new((await RepositoryIn(store).DescribeAsync(runs)).ConvertAll(static one => one.View));
+    }
+
+    /// <summary>The keys also open the backups of the network from which this one was restored.</summary>
+    async Task<OpenedBackup> OpenAsync(OpenBackup request)
+    {
+        if (request.Target?.FindFault() is { } fault)
+            throw new Refusal(Refusal.Invalid, fault);
+        var store = scope.Ports.OpenBackups(request.Target ?? await RequireTargetAsync(), Background.Stopping);
+        try
+        {
+            var repository = RepositoryIn(store);
+            var all = await repository.DescribeAsync(await BackupRepository.RunsInAsync(store, BackupRunId.Manifests));
+            if (all is [_, ..] && all.TrueForAll(static one => one is { Header: null, View.ReadError: null }))
+            {
+                throw new Refusal(Refusal.Invalid, "this network's keys open none of the backups in the target; "
+                    + "restore another network's backup as a whole, and export the app's data there");
+            }
+            var run = BackupSelection.ToRestore(all, request.Id);
+            var (manifest, error) = await repository.ReadAsync(run);
+            return new(store, scope.Ports.Keys.Current, run,
+                manifest ?? throw new BackupStoreException(error ?? $"backup {run} was just deleted"));
+        }
+        catch (Exception failure)
+        {
+            store.Dispose();
+            if (failure is RecoveryException { Fault: not RecoveryFault.Unavailable } wrong)
+                throw new Refusal(Refusal.Invalid, $"{wrong.Message}; {wrong.Hint}");
+            throw;
+        }
     }
 }

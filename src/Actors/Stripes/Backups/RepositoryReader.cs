@@ -1,3 +1,4 @@
+using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Keys;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
@@ -68,6 +69,7 @@ sealed class RepositoryReader(IBackupStore store, ReadOnlyMemory<byte> phrase)
 }
 
 /// <summary>Verifies or restores one backup, a pack at a time.</summary>
+[Secret]
 sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, PackManifest manifest)
 {
     const int BlocksAtOnce = 512, RecordsAtOnce = 4_096;
@@ -76,6 +78,10 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
     long _skippedBlocks;
 
     public PackManifest Manifest => manifest;
+
+    public IBackupStore Store => store;
+
+    public KeyRing Keys => keys;
 
     /// <summary>The account epoch of the restored network.</summary>
     public uint NextEpoch => manifest.Header.Epoch + 1;
@@ -112,6 +118,32 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
         return admitted;
     }
 
+    /// <summary>Passes on all atoms and rows, without reading a block.</summary>
+    /// <exception cref="RecoveryException">A pack is missing or damaged, or cannot be read.</exception>
+    public async Task ReadRecordsAsync(Action<RecoverySegment> use)
+    {
+        foreach (var pack in manifest.Packs.Where(static pack => !pack.HasBlocks))
+        {
+            var items = await ReadPackAsync(pack);
+            use(RecoverySegment.OfItems(items.Where((_, position) => pack.Uses(position)).Select(one => one.Data)));
+        }
+    }
+
+    /// <exception cref="RecoveryException">It is missing or damaged, or cannot be read.</exception>
+    public async Task<List<PackItem>> ReadPackAsync(PackEntry pack)
+    {
+        var (file, error) = await TargetRead.OfAsync(store, pack);
+        return _cipher.DecryptPack(pack.Name, file) ?? throw FailureOf(pack, error);
+    }
+
+    /// <summary>Reads only the head of a pack.</summary>
+    /// <returns>Null if it is missing or damaged.</returns>
+    public async Task<PackContents?> ReadContentsAsync(PackEntry pack)
+    {
+        var (head, error) = await TargetRead.OfAsync(store, pack.Name, BackupCipher.HeadBytesOf(pack));
+        return error is null ? _cipher.DecryptContents(pack.Name, head) : throw FailureOf(pack, error);
+    }
+
     static async Task PutBlocksAsync(IEnumerable<ReadOnlyMemory<byte>> blocks, IBlobStore blobs)
     {
         foreach (var some in blocks.Chunk(BlocksAtOnce))
@@ -138,13 +170,14 @@ sealed class OpenedBackup(IBackupStore store, KeyRing keys, BackupRunId run, Pac
                 await use(pack, used.Select(position => items[position].Data));
             else if (pack.HasBlocks && Skips >= (error is null ? BlockSkipping.Damaged : BlockSkipping.Unreadable))
                 _skippedBlocks += used.Count();
-            else if (error is not null)
-                throw new RecoveryException(RecoveryFault.Unavailable, error, RecoveryException.UnreadHint);
             else
-                throw Damaged(pack);
+                throw FailureOf(pack, error);
             Progress?.Invoke(done += pack.Bytes, total);
         }
     }
+
+    RecoveryException FailureOf(PackEntry pack, string? readError) => readError is null ? Damaged(pack)
+        : new(RecoveryFault.Unavailable, readError, RecoveryException.UnreadHint);
 
     RecoveryException Damaged(PackEntry pack) => new(RecoveryFault.Damaged,
         $"backup {run} needs {pack.Name}, which is missing or damaged",

@@ -202,6 +202,9 @@ sealed partial record ProcessProject(
             throw Contradiction("--database", null, $"`database = off` in {file}; remove either");
         if (addOns.Find(one => manifest.Process!.Stack?.Find(one.Name) is null) is { } absent)
             throw Contradiction("--with", absent.Name, $"`with` in {file}; add it there");
+        if (addOns.Find(one => one.IsChosen == true
+            && manifest.Process!.Stack!.Find(one.Name)!.Reference != one.Reference) is { } other)
+            throw Contradiction("--with", other.Reference, $"the other choice for {other.Name}; keep only one");
         var kept = ImageStack.VolumesOf(manifest.Process);
         if (volumes?.FirstOrDefault(path => !VolumeFolders.Covers(kept, path)) is { } unlisted)
             throw Contradiction("--volume", unlisted, $"`volume` in {file}; add it there");

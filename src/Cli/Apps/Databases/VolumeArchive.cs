@@ -25,14 +25,19 @@ static class VolumeArchive
                 ExitCode.Usage, "Usage", $"{given} is not in the volume", $"the app keeps {folders}");
         }
         // An export has only names such as data/notes.txt, and a folder that was packed from within has none of them.
-        return (tar.CanSeek ? VisibilityOfNames(tar, IsVisible) : []) switch
+        var names = tar.CanSeek ? KindsOfNames(tar, KindOf) : [];
+        return (names.Contains(NameKind.Node), names.Contains(NameKind.Kept), names.Contains(NameKind.Other)) switch
         {
-            [true] => "/",
-            [false] when kept is [var only] => only,
+            // A stack's export also has the node's own files, and the folders that are no longer mounted.
+            (true, true, _) or (_, true, false) => "/",
+            (false, false, true) when kept is [var only] => only,
             _ => throw new CliException(ExitCode.Usage, "Usage",
                 $"it is not clear where the archive's files belong, as the app keeps {folders}",
                 "name the folder that it replaces with --path, or give --path / for an export"),
         };
+
+        NameKind KindOf(string name) => VolumeFolders.Covers([$"/{ServiceRules.NodeFolder}"], Absolute(name))
+            ? NameKind.Node : IsVisible(name) ? NameKind.Kept : NameKind.Other;
 
         bool IsVisible(string name) => VolumeFolders.Covers(kept, Absolute(name))
             || kept.Any(folder => VolumeFolders.Covers([Absolute(name)], folder));
@@ -42,7 +47,7 @@ static class VolumeArchive
     static string Absolute(string name)
         => string.Concat(name.Split('/').Where(static part => part is not ("" or ".")).Select(part => $"/{part}"));
 
-    static bool[] VisibilityOfNames(Stream tar, Func<string, bool> isVisible)
+    static HashSet<NameKind> KindsOfNames(Stream tar, Func<string, NameKind> kindOf)
     {
         var isCompressed = (tar.ReadByte(), tar.ReadByte()) == (0x1f, 0x8b);
         tar.Position = 0;
@@ -50,13 +55,13 @@ static class VolumeArchive
         {
             using var unpacked = isCompressed ? new GZipStream(tar, CompressionMode.Decompress, leaveOpen: true) : null;
             using var reader = new TarReader(unpacked ?? tar, leaveOpen: true);
-            var found = new HashSet<bool>();
+            var found = new HashSet<NameKind>();
             while (reader.GetNextEntry() is { } entry)
             {
                 if (entry is not PaxGlobalExtendedAttributesTarEntry && Absolute(entry.Name).Length > 0)
-                    found.Add(isVisible(entry.Name));
+                    found.Add(kindOf(entry.Name));
             }
-            return [.. found];
+            return found;
         }
         catch (Exception fault) when (fault is InvalidDataException or EndOfStreamException or FormatException
             or NotSupportedException or OverflowException)
@@ -69,4 +74,6 @@ static class VolumeArchive
             tar.Position = 0;
         }
     }
+
+    enum NameKind { Kept, Node, Other }
 }

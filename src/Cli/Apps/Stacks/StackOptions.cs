@@ -5,7 +5,8 @@ namespace QuilActors.Cli.Apps;
 /// <summary>The options for services, which <c>quil app deploy</c> and <c>quil app dev</c> share.</summary>
 sealed class StackOptions
 {
-    readonly Option<string[]> _with = new("--with") { Description = $"add {AddOns.Choices}", HelpName = "service" };
+    readonly Option<string[]> _with = new("--with")
+    { Description = $"add {AddOns.Choices}; also as postgres:18 or postgres=IMAGE", HelpName = "service" };
 
     readonly Option<string?> _web = new("--web")
     { Description = "Compose: where the URL leads, or none", HelpName = "service:port" };

@@ -38,6 +38,11 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
             throw Absent(kind, app);
     }
 
+    /// <inheritdoc cref="DeletedData.BringBack"/>
+    public async Task<AppDatabaseView> UndeleteAsync(string app, string? name, CancellationToken cancel)
+        => await ViewOfAsync(DatabaseToolCalls.Read<DatabaseSummary>(
+            await services.AskAsync(DatabaseToolCalls.Undelete(app, name), cancel)));
+
     public long VolumeLimitOf(string app)
         => apps.Directory.Find(app) is { } found ? VolumeRules.LimitOf(found.Manifest) : VolumeState.DefaultBytesMax;
 
@@ -139,7 +144,10 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         var problem = (app is null ? null : ProblemOf(app)) ?? summary.Newest?.Shared?.Warning;
         if (summary.Database.DamagedUpTo is not null && StateOf(app) != Failing)
             problem = DatabaseException.DamageWarning;
-        var view = new AppDatabaseView(name, summary.HasApp ? StateOf(app) : "unused",
+        if (summary.Database.Deleted is { } mark)
+            problem = DeletedData.Advice(mark);
+        var state = summary.HasApp ? StateOf(app) : summary.Database.Deleted is null ? "unused" : "deleted";
+        var view = new AppDatabaseView(name, state,
             app?.Plan?.Primary()?.Member is { } primary ? await apps.NameOfAsync(primary) : null,
             head.Image.Bytes, DatabaseLimits.BytesMax, head.Sequence, Instant.FromUnixMilliseconds(head.Time),
             Instant.FromUnixMilliseconds(summary.Earliest), WithShortHistory(problem, summary))

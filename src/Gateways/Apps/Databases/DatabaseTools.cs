@@ -74,6 +74,33 @@ sealed class DatabaseTools(
             return new(replaced, $"only /{folder} was replaced");
         }, cancel);
 
+    /// <summary>Imports the newest state of a history that lies elsewhere, as in a backup.</summary>
+    /// <param name="isIntact">Whether all reads from the source have succeeded.</param>
+    public Task<DataChange> CopyAsync(
+        DatabaseStore source, DatabaseRow origin, string app, Func<bool> isIntact, CancellationToken cancel)
+        => ChangeAsync(app, async history =>
+        {
+            using var from = new HistoryEditor(node, source, copies, origin.App, cancel);
+            var prepare = DatabaseToolCalls.Prepare(app, origin.WasHosted);
+            return await from.UseAsync(new(), async copy =>
+            {
+                if (copy is not TemporaryVolume volume)
+                {
+                    await history.Store.RunAsync(prepare);
+                    return await ReplaceDatabaseAsync(history, (TemporaryDatabase)copy);
+                }
+                using var whole = copies.CreateVolume(volume.IsConfined);
+                await StreamPipe.RunAsync(tar => volume.Files.ExportAsync("", tar),
+                    tar => copies.UnpackAsync(whole, "", tar, VolumeRules.LimitMax));
+                // An export leaves out the files that it cannot read.
+                if (!isIntact() || volume.Files.Extents?.Usage.Damaged > 0)
+                    throw new Refusal(Refusal.Failed, "nothing was changed, since some of those files are damaged");
+                from.DeleteCopies();
+                await history.Store.RunAsync(prepare);
+                return new DataChange(await history.ReplaceAsync(whole));
+            });
+        }, cancel);
+
     /// <summary>Appends the old content as a new snapshot, so the history after it stays restorable.</summary>
     /// <param name="named">What the user has asked to restore.</param>
     public async Task<DataChange> RestoreAsync(ImageKind named, string app, RestoreTarget at, CancellationToken cancel)
@@ -108,8 +135,26 @@ sealed class DatabaseTools(
                         + $"they need no rescue; `quil app volume show {app}` names any other problem");
         }, cancel);
 
-    public async Task<AppUpdate> BranchAsync(string app, string name, RestoreTarget at, CancellationToken cancel)
-        => AppCalls.ReadUpdate(await ShareAsync(app, at, point => DatabaseToolCalls.Branch(name, point), cancel));
+    /// <param name="service">See <see cref="BranchRequest.Service"/>.</param>
+    public async Task<AppUpdate> BranchAsync(
+        string app, string name, RestoreTarget at, CancellationToken cancel, string? service = null) => AppCalls
+        .ReadUpdate(await ShareAsync(app, at, point => DatabaseToolCalls.Branch(name, point, service), cancel));
+
+    /// <summary>Returns to the data and the image from before an upgrade of PostgreSQL. After a failure between the
+    /// two, it can be repeated.</summary>
+    public async Task<AppUpdate> UndoUpgradeAsync(string app, CancellationToken cancel)
+    {
+        var mark = AppCalls.Read<UpgradeMark>(await node.Services.AskAsync(AppCalls.FindUpgrade(app), cancel));
+        var change = await ChangeAsync(app, history =>
+        {
+            history.AcceptsAnyMajor = true;
+            return RestoreAsync(history, ImageKind.Volume, new(mark.Sequence));
+        }, cancel);
+        var update = AppCalls.ReadUpdate(
+            await node.Services.AskAsync(AppCalls.UndoUpgrade(app), CancellationToken.None));
+        var later = $"the later writes stay in the history, at position {change.Replaced.Head.Sequence - 1}";
+        return update with { Notes = [.. update.Notes, later] };
+    }
 
     /// <summary>Gives a preview a branch of an app's newest data.</summary>
     public async Task SeedAsync(string app, BuildClaim preview, CancellationToken cancel)

@@ -1,3 +1,4 @@
+using System.Text;
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -17,6 +18,9 @@ sealed class HistoryEditor(
     public DatabaseStore Store => store;
 
     public RescueMode Rescue { get; set; }
+
+    /// <summary>Whether the caller changes the app's PostgreSQL server to the version of the new files.</summary>
+    public bool AcceptsAnyMajor { get; set; }
 
     public HistoryUndo Undo => new(store, app);
 
@@ -71,9 +75,13 @@ sealed class HistoryEditor(
     }
 
     /// <param name="onlyAt">If set, the position that must still be the head.</param>
-    public Task<DatabaseReplaced> ReplaceAsync(ITemporaryCopy copy, long? onlyAt = null)
-        => StoreAsync<DatabaseReplaced>(copy, (import, stored) => DatabaseToolCalls.Replace(
+    public async Task<DatabaseReplaced> ReplaceAsync(ITemporaryCopy copy, long? onlyAt = null)
+    {
+        if (copy is TemporaryVolume volume && !AcceptsAnyMajor && Rescue == RescueMode.None)
+            await RequireSameMajorAsync(volume.Files);
+        return await StoreAsync<DatabaseReplaced>(copy, (import, stored) => DatabaseToolCalls.Replace(
             new(app, import, stored.Image, stored.Objects) { OnlyAt = onlyAt, Shared = stored.Shared }));
+    }
 
     /// <summary>Stores the objects for a snapshot that has none yet.</summary>
     /// <param name="lenders">If set, the objects may take a part of these members' reserves.</param>
@@ -130,6 +138,29 @@ sealed class HistoryEditor(
     {
         _copies.Add(copy);
         return copy;
+    }
+
+    /// <summary>A running database must not stop for files that it cannot open.</summary>
+    async Task RequireSameMajorAsync(IVolumeFile files)
+    {
+        const int VersionBytesMax = 16;
+        var found = await node.Services.AskAsync(AppCalls.Get(app), cancel);
+        if (found.Code == AppRows.NoSuchApp || AppCalls.ReadApp(found) is not { IsDisabled: false } live)
+            return;
+        foreach (var server in PostgresServer.In(live.Manifest.Process))
+        {
+            var path = $"{server.DataFolder}/PG_VERSION";
+            using var content = new MemoryStream();
+            if (await files.SizeOfAsync(path) is > 0 and <= VersionBytesMax
+                && await files.TryReadFileAsync(path, content)
+                && PostgresServer.MajorIn(Encoding.ASCII.GetString(content.ToArray())) is { } major
+                && major != server.Major)
+            {
+                throw new Refusal(AppCalls.Conflict, $"nothing was changed: those files are from PostgreSQL {major}, "
+                    + $"but {server.Name} runs {server.Major}; run `quil app disable {app}`, repeat this command, "
+                    + $"deploy version {major} with --force, and enable the app");
+            }
+        }
     }
 
     async Task<DatabaseReplaced> WhileStoppedAsync(Func<Task<DatabaseReplaced>> work)

@@ -82,6 +82,17 @@ sealed class AppDeployer(
                 user, await PrepareAsync(user, manifest, archive, options, cancel), storeArchives, cancel);
         });
 
+    /// <summary>Stores archives, and makes a change that names them.</summary>
+    /// <param name="change">Makes the call that ends an upload lease.</param>
+    public Task<AppUpdate> ChangeAsync(
+        IReadOnlyList<AppFile> archives, Func<Task> storeArchives, Func<long, Call> change, CancellationToken cancel)
+        => GuardAsync(() => StoreAsync([], async lease =>
+        {
+            await storeArchives();
+            await RequireStoredAsync(archives, cancel);
+            return await FinishAsync(AppCalls.ReadUpdate(await services.AskAsync(change(lease), cancel)), [], cancel);
+        }, cancel));
+
     /// <summary>Checks the settings and the user's rights.</summary>
     public async Task CheckAsync(
         AccessKeyOwner user, AppManifest manifest, DeployOptions options, CancellationToken cancel)
@@ -126,9 +137,11 @@ sealed class AppDeployer(
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         });
 
-    public async Task<AppUpdate> RemoveAsync(AccessKeyOwner user, string name, bool withData, CancellationToken cancel)
+    public async Task<AppUpdate> RemoveAsync(
+        AccessKeyOwner user, string name, bool withData, CancellationToken cancel, bool purges = false)
     {
-        var update = AppCalls.ReadUpdate(await services.AskAsync(AppCalls.Remove(name, withData, user), cancel));
+        var update = AppCalls.ReadUpdate(
+            await services.AskAsync(AppCalls.Remove(name, withData, user, purges), cancel));
         scheduleSweep(TimeSpan.Zero);
         return await FinishAsync(update, [], cancel);
     }
@@ -268,14 +281,19 @@ sealed class AppDeployer(
         => StoreAsync(plan.Contents, async lease =>
         {
             await storeArchives();
-            if (await appFiles.MissingAsync(plan.Archives, cancel) is [var absent, ..])
-                throw new Refusal(AppCalls.Conflict, $"{absent.Path} was neither uploaded nor stored; deploy again");
+            await RequireStoredAsync(plan.Archives, cancel);
             var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
             if (plan.Note is { } note)
                 notes.Add(note);
             var answer = await services.AskAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease), cancel);
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         }, cancel);
+
+    async Task RequireStoredAsync(IReadOnlyList<AppFile> archives, CancellationToken cancel)
+    {
+        if (await appFiles.MissingAsync(archives, cancel) is [var absent, ..])
+            throw new Refusal(AppCalls.Conflict, $"{absent.Path} was neither uploaded nor stored; deploy again");
+    }
 
     async Task<AppUpdate> FinishAsync(AppUpdate update, List<string> notes, CancellationToken cancel)
     {

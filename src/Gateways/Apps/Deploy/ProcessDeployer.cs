@@ -80,19 +80,39 @@ sealed class ProcessDeployer(
         async Task StoreArchivesAsync()
         {
             var unproven = await UnprovenAsync(user, manifest, cancel);
-            while (await next() is { } part)
-            {
-                var archive = manifest.Process!.AllArchives().FirstOrDefault(one => one.Sha256 == part.Name)
-                    ?? throw Input.Wrong($"the part {AppPaths.Quote(part.Name)}", "named by an archive's SHA-256");
-                await files.ReceiveAsync(archive, part.Content, cancel);
-                unproven.RemoveAll(one => one.Sha256 == archive.Sha256);
-            }
+            var received = await ReceiveAsync(manifest.Process!.AllArchives(), next, cancel);
+            unproven.RemoveAll(one => received.Contains(one.Sha256));
             if (unproven is [var first, ..])
             {
                 throw new Refusal(Refusal.Denied,
                     $"a deploy token must upload {AppPaths.Quote(first.Path)}, because the live version lacks it");
             }
         }
+    }
+
+    /// <summary>Stores the image for a change that is no deploy.</summary>
+    /// <param name="change">Makes the call that ends an upload lease.</param>
+    public Task<AppUpdate> StoreAsync(
+        IReadOnlyList<AppFile> archives, Func<Task<UploadPart?>> next, Func<long, Call> change,
+        CancellationToken cancel)
+    {
+        CheckArchives(archives);
+        return deployer.ChangeAsync(archives, () => ReceiveAsync(archives, next, cancel), change, cancel);
+    }
+
+    /// <returns>The hashes of the archives that were sent.</returns>
+    async Task<HashSet<string>> ReceiveAsync(
+        IReadOnlyList<AppFile> archives, Func<Task<UploadPart?>> next, CancellationToken cancel)
+    {
+        var received = new HashSet<string>();
+        while (await next() is { } part)
+        {
+            var archive = archives.FirstOrDefault(one => one.Sha256 == part.Name)
+                ?? throw Input.Wrong($"the part {AppPaths.Quote(part.Name)}", "named by an archive's SHA-256");
+            await files.ReceiveAsync(archive, part.Content, cancel);
+            received.Add(archive.Sha256);
+        }
+        return received;
     }
 
     async Task<AppManifest?> FindLiveAsync(string name, CancellationToken cancel)

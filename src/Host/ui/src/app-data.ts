@@ -1,6 +1,6 @@
 import { Action, when } from "./action";
 import { get, may, post, send } from "./api";
-import { AppActor, AppDatabase, AppDetail, Paged } from "./app-api";
+import { AppActor, AppDatabase, AppDetail, AppService, Paged } from "./app-api";
 import { confirmed, nameField } from "./app-setting-rows";
 import { findApp, Store, TabProps } from "./app-state";
 import { buttons } from "./dialogs";
@@ -18,6 +18,8 @@ interface DeadLetter {
 const previewChars = 200;
 const warningShare = 0.8;
 
+export const undeleting = "For seven days, the command quil app undelete brings the data back.";
+
 /** The database or volume of an app, the state of its actors, and its dead letters. */
 export function DataTab({ name, state: app }: TabProps): View {
   if (!app)
@@ -25,12 +27,14 @@ export function DataTab({ name, state: app }: TabProps): View {
   const { detail, store } = app;
   const isProcess = detail?.settings.process !== undefined;
   const hasActors = detail !== undefined && !isProcess && may("all");
+  const postgres = detail?.instances?.services?.find(one => one.name === "postgres");
   return all(
     store ? storeCard(name, store, !detail) : !hasActors && card("Data", "", detail
       ? emptyState("This app has no database or volume", withCode(
         "Files that it writes are lost at each restart. Deploy it with `--database`, `--with postgres` or "
         + "`--volume FOLDER`, or add such a line to Flags in the settings."))
       : emptyState("No data yet", "A database or a volume appears here with the first deploy.")),
+    postgres && postgresCard(name, postgres),
     hasActors && pagedCard(actorsOf(name)),
     detail && may("all") && (!isProcess || detail.deadLetters > 0 || detail.settings.triggers.length > 0)
       && pagedCard(deadLettersOf(detail)));
@@ -45,7 +49,7 @@ export function keptDataText({ kind, data }: Store): string {
 export function deletingData(name: string): Action {
   return {
     name: "Delete the data", fields: nameField(name), done: "The data is deleted.",
-    warning: "The data and its history are lost for good, and so are all builds and settings under this name.",
+    warning: `All builds and settings under this name are lost. ${undeleting}`,
     run: typed => confirmed(name, typed, async () => {
       if (await findApp(name))
         throw new Error("An app of this name has been deployed meanwhile.");
@@ -74,6 +78,18 @@ function storeCard(name: string, store: Store, isKept: boolean): View {
     }),
     note(`${volumeText(data)}Last changed at ${time(data.changed)}. `
       + `It can be restored to any time since ${time(data.earliest)}.`));
+}
+
+function postgresCard(name: string, { image }: AppService): View {
+  return section("PostgreSQL",
+    buttons([{
+      name: "Change the password", done: "The app runs with a new password.",
+      warning: "The app and its services restart, and clients that have the old password are locked out.",
+      run: () => post(`apps/${name}/postgres/password`),
+    }]),
+    stats({ image }),
+    el("p", {}, withCode(`\`quil app postgres psql ${name}\` opens a shell, and `
+      + `\`quil app postgres upgrade ${name} VERSION\` tries a major upgrade on a branch before it switches.`)));
 }
 
 function restoring(name: string, { kind, data }: Store): Action[] {

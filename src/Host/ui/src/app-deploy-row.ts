@@ -27,7 +27,7 @@ export function deployRow(deploy: Deploy, detail?: AppDetail, isLinked = true): 
   const facts = [
     commit && el("code", { title: commit }, commit.slice(0, 7)), branch, author,
     build && `build ${build.number}`, version && `version ${version.version}`,
-    version?.copyOf ? `version ${version.copyOf} with other access` : `started by ${caller ?? version?.user}`,
+    version?.copyOf ? `version ${version.copyOf} with other settings` : `started by ${caller ?? version?.user}`,
   ];
   const log = build && isLinked && may("deploy")
     && el("a", { class: "button", href: pathOfBuild(build), "aria-label": `Log: ${nameOf(deploy)}` }, "Log");

@@ -1,7 +1,7 @@
 import { Action } from "./action";
 import { get, Items, may, post, send } from "./api";
 import { AppDetail } from "./app-api";
-import { deletingData, keptDataText } from "./app-data";
+import { deletingData, keptDataText, undeleting } from "./app-data";
 import { within } from "./app-processes";
 import { confirmed, nameField, Setting, settingRows, words } from "./app-setting-rows";
 import { previewRows, sourceRows } from "./app-source";
@@ -114,7 +114,8 @@ function domainCard(detail: AppDetail, certificates: Certificate[]): Child {
 function dangerRows({ name, store }: AppState, { app }: AppDetail): Setting[] {
   const [paused, deleted] =
     ["Its requests fail, and its triggers pause.", "Its versions, variables, builds and previews are deleted."];
-  const hint = store ? `Otherwise its ${store.kind} is kept under this name, where you can download or delete it.`
+  const hint = store
+    ? `${undeleting} Otherwise its ${store.kind} is kept under this name, where you can download or delete it.`
     : "This is required if its actors have state.";
   return [{
     name: "Stop serving", hint: app.isDisabled ? undefined : `${paused} You can enable it again.`,

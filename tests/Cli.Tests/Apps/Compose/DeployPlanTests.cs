@@ -83,6 +83,25 @@ public sealed class DeployPlanTests : ComposeTest
     }
 
     [Fact]
+    public void A_flag_or_app_conf_chooses_the_image_of_an_add_on()
+    {
+        Write(Server);
+        var image = new ImageConfig([], ["postgres"], new Dictionary<string, string>(), "/", null, "linux-x64");
+        var stack = new AppStack([AddOns.Named("postgres") with { Reference = "postgres:16", Image = image }]);
+        var live = new AppManifest { Name = "shop", Process = new() { Web = "./server", Stack = stack } };
+        Assert.True(Service("postgres:16") is { Reference: "postgres:16", Image: not null });
+        Assert.True(Service("pgvector/pgvector:pg16") is { Reference: "pgvector/pgvector:pg16", Image: null });
+        Assert.Contains("upgrade shop postgres:17", Assert.Throws<Refusal>(() => Service("postgres:17")).Message);
+        Write("shop/app.conf|with = [postgres]");
+        Assert.Equal(("postgres:16", "postgres:16.4"), (Service().Reference, Service("postgres:16.4").Reference));
+        Write("shop/app.conf|with = [\"postgres:16.9\"]");
+        Assert.Equal("postgres:16.9", Service("postgres").Reference);
+        Assert.Contains("contradicts", Assert.Throws<CliException>(() => Service("postgres:16.4")).Message);
+
+        StackService Service(params string[] with) => Assert.Single(Next(live, new() { With = with }).Stack!.Services);
+    }
+
+    [Fact]
     public void A_folders_app_does_not_replace_the_services_of_its_compose_file()
     {
         var live = Plan(App("ports: [80]")).Project.Manifest;

@@ -60,7 +60,7 @@ public sealed class DatabaseRetentionTests
                 if (choice < 2 && names.Count < 5)
                     names.Add(Branch(name, $"branch{step}", random));
                 else if (choice == 2 && names.Count > 1 && names.Remove(name))
-                    Ask(AppCalls.Remove(name, withData: true));
+                    Ask(AppCalls.Remove(name, withData: true, purges: step % 2 == 0));
                 else if (choice == 3)
                     Ask(Upload(name));
                 else if (choice == 9)
@@ -86,7 +86,7 @@ public sealed class DatabaseRetentionTests
         var shared = Assert.Single(_objects);
         Write("shop", withSnapshot: true);
         Write("shop", withSnapshot: true);
-        Ask(AppCalls.Remove("shop", withData: true));
+        Ask(AppCalls.Remove("shop", withData: true, purges: true));
 
         Expire();
         Assert.Equal([shared], _objects.Where(key => key.Contains("snapshot", StringComparison.Ordinal)));
@@ -103,7 +103,7 @@ public sealed class DatabaseRetentionTests
         for (var count = 0; count < Alarms.StepRows + 5; count++)
             Write("shop", withSnapshot: true);
 
-        Ask(AppCalls.Remove("shop", withData: true));
+        Ask(AppCalls.Remove("shop", withData: true, purges: true));
         Assert.Equal(Alarms.StepRows, _rows.CountUnder(DatabaseDeletions.Prefix));
         while (Run(Alarms.TakeDue) is var (kind, name))
         {
@@ -116,6 +116,47 @@ public sealed class DatabaseRetentionTests
         Expire();
 
         Assert.Equal((0, 0), (_objects.Count, _rows.CountUnder("app-db")));
+    }
+
+    [Fact]
+    public void Deleted_data_comes_back_for_seven_days_also_after_its_name_was_used_again()
+    {
+        Write(Create("shop"), withSnapshot: false);
+        Run(tx =>
+        {
+            new AppSource("shop", "seed").Save(tx);
+            return tx;
+        });
+        var first = Summary.Database;
+        Ask(AppCalls.Remove("shop", withData: true));
+        Assert.Equal(DatabaseRows.NoSuchDatabase, Assert.Throws<Refusal>(() => Summary).Code);
+        Write(Create("shop"), withSnapshot: false);
+        _now += (7 * Day) - 1;
+        Collect();
+
+        Assert.Equal(AppCalls.Conflict, Assert.Throws<Refusal>(() => Undelete(null)).Code);
+        Assert.Equal(Refusal.Invalid, Assert.Throws<Refusal>(() => Undelete("old~1")).Code);
+        Assert.Equal(first with { App = "old" }, Undelete("old"));
+        Assert.Equal("seed", Run(tx => AppSource.Find(tx, "old"))?.Seed);
+        Ask(AppCalls.Remove("shop", withData: true));
+        Expire();
+
+        Assert.Equal(DatabaseRows.NoSuchDatabase, Assert.Throws<Refusal>(() => Undelete(null)).Code);
+        Assert.Equal([true, true], _objects.Select(key => DatabaseObjects.IsOf(first.Id, key)));
+
+        DatabaseRow Undelete(string? name) => Ask<DatabaseSummary>(DatabaseToolCalls.Undelete("shop", name)).Database;
+    }
+
+    [Fact]
+    public void A_purge_takes_all_that_was_deleted_under_its_name_and_nothing_else()
+    {
+        foreach (var name in (string[])["shop", "shop", "shop-2"])
+            Ask(AppCalls.Remove(Create(name), withData: true));
+
+        Ask(AppCalls.Remove("shop", withData: false, purges: true));
+
+        var left = Assert.Single(Ask<DatabaseSummaryPage>(DatabaseToolCalls.List(null)).Items);
+        Assert.Equal("shop-2", left.Database.Deleted?.App);
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class HostedGrowthTests : HostedTest
         World.Skip(30);
         World.Ask(HostedCalls.Count(host, Upload().MustCount!, 0)).Open();
         Assert.Null(Upload().MustCount);
-        World.Ask(AppCalls.Remove(Notes, withData: true)).Open();
+        World.Ask(AppCalls.Remove(Notes, withData: true, purges: true)).Open();
         Assert.Empty(World.Rows.Under("app-db-uploads/"));
 
         UploadPermit Upload()

@@ -471,7 +471,7 @@ sealed class VolumeCampaign(VolumeSite site, int seed)
     {
         site.Note("removal");
         foreach (var app in _history.Keys)
-            site.Call(AppCalls.Remove(app, withData: true)).Open();
+            site.Call(AppCalls.Remove(app, withData: true, purges: true)).Open();
         site.Net.Run(2);
         site.World.LetPass(TimeSpan.FromDays(8));
         site.Net.Run(5);

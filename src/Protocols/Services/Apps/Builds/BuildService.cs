@@ -84,7 +84,7 @@ sealed class BuildService(TableTransaction tx, Input input)
     List<string> WithoutApp(string prefix) =>
     [
         .. tx.Rows.Under(prefix).Select(row => row.Key[prefix.Length..])
-            .Where(name => tx.Rows[AppRows.Prefix + name] is null).Take(DraftsMax),
+            .Where(name => tx.Rows[AppRows.Prefix + name] is null && !DeletedData.IsName(name)).Take(DraftsMax),
     ];
 
     SourceState Configure()

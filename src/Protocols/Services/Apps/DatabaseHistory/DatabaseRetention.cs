@@ -1,4 +1,5 @@
 using System.Text.Json;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
@@ -16,7 +17,8 @@ static class DatabaseRetention
     /// <summary>The row with the end of the <see cref="BeginGrace">grace</see>; 0 until it first applies.</summary>
     const string GraceKey = "history-grace";
 
-    /// <summary>For this long, the size limit spares the state that an import or a restore has replaced.</summary>
+    /// <summary>For this long, the size limit spares the state that an import, a restore or an upgrade has replaced.
+    /// </summary>
     const long UndoMs = 86_400_000;
 
     /// <summary>Objects outlive their rows, so that a backup or a recovery point that has read the rows can finish.
@@ -56,6 +58,11 @@ static class DatabaseRetention
     /// <returns>Whether it changed anything.</returns>
     public static bool Trim(TableTransaction tx, DatabaseRow database, AppManifest? app, long expiredBytes)
     {
+        if (database.Deleted?.Until <= tx.Now)
+        {
+            Delete(tx, database);
+            return true;
+        }
         var (id, snapshots) = (database.Id, DatabaseRows.Snapshots(tx, database.Id).ToList());
         if (RemoveRowsUpTo(tx, id, snapshots[0]))
             return true;
@@ -71,6 +78,7 @@ static class DatabaseRetention
         var size = own.Within(tx.Disks, database, expiredBytes, snapshots[^1]);
         var isOverLimit = app is not null && size.Bytes > size.Limit
             && (size.Limit < own.Limit || app.Limits.HistoryBytes is not null || !IsInGrace(tx))
+            && !(database.Upgrade?.Sequence < successor.ValidFrom.Sequence && database.Upgrade.Time > tx.Now - UndoMs)
             && snapshots.Take(1..(snapshots.IndexOf(successor) + 1))
                 .All(one => !DatabaseDeletions.IsImport(id, one) || IsOlder(tx, id, one, UndoMs));
         if (!IsOlder(tx, id, successor, HistoryMs))
@@ -121,13 +129,17 @@ static class DatabaseRetention
     }
 
     /// <summary>Without its app, a database stays under that name until a deploy adopts it.</summary>
+    /// <param name="seed">See <see cref="DeletionMark.Seed"/>.</param>
     /// <returns>Notes for the user; empty if the app has no database.</returns>
-    public static string[] OnAppRemoved(TableTransaction tx, string app, bool withData)
+    public static string[] OnAppRemoved(TableTransaction tx, string app, DataFate fate, string? seed = null)
     {
+        var earlier = fate == DataFate.Purged ? DeletedData.Of(tx, app) : [];
+        earlier.ForEach(one => Delete(tx, one));
+        string[] notes = earlier is [] ? [] : ["the data that was deleted earlier under this name is purged"];
         if (DatabaseRows.Find(tx, app) is not { } database)
-            return [];
+            return notes;
         var kind = NameOfKind(database);
-        if (!withData)
+        if (fate == DataFate.Kept)
         {
             return
             [
@@ -135,8 +147,11 @@ static class DatabaseRetention
                     + $"`quil app rm {app} --with-data` deletes it",
             ];
         }
+        // A leader of the previous level would drop the mark, and keep the data for ever.
+        if (fate == DataFate.Deleted && tx.Level >= ChainLevel.Defaults)
+            return [$"its {kind} is deleted; {DeletedData.Advice(DeletedData.Add(tx, database, seed))}"];
         Delete(tx, database);
-        return [$"its {kind} is deleted"];
+        return [$"its {kind} is deleted for good", .. notes];
     }
 
     /// <summary>Turns the snapshots of a deleted database into deletions, step by step. Each gets its own, so that a

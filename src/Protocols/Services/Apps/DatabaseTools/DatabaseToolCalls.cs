@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -42,7 +43,11 @@ sealed record CompactRequest(string App, DatabaseDeletion Import, SnapshotRow Sn
 sealed record BranchPoint(RestorePlan Plan, IReadOnlyList<SegmentRow> Segments, DatabasePosition Head);
 
 /// <param name="Build">That of a preview, which gets only the data.</param>
-sealed record BranchRequest(string Name, BranchPoint Point, BuildClaim? Build = null);
+sealed record BranchRequest(string Name, BranchPoint Point, BuildClaim? Build = null)
+{
+    /// <summary>If set, the branch has only this service, which stays stopped.</summary>
+    public string? Service { get; init; }
+}
 
 /// <param name="Next">The database at which to go on trimming; null after the last one.</param>
 /// <param name="IsInUse">Whether a prune has to wait for a <see cref="HistoryRead"/>.</param>
@@ -61,6 +66,11 @@ static class DatabaseToolCalls
 
     /// <summary>Returns the <see cref="DatabaseDeletion"/> that names the keys for a new snapshot.</summary>
     public static Call BeginImport(string app) => Named(nameof(BeginImport), app);
+
+    /// <summary>Gives a name an empty history if it has none, so that it can import another one's content.</summary>
+    /// <param name="wasHosted">Whether a host may have written that.</param>
+    public static Call Prepare(string app, bool wasHosted)
+        => Call.Of(Service, nameof(Prepare), new() { ["Name"] = app, ["WasHosted"] = wasHosted }).Idempotent();
 
     /// <summary>Like <see cref="BeginImport"/>, for a primary's snapshot.</summary>
     public static Call BeginSnapshot(DatabaseLease lease, long sequence)
@@ -82,12 +92,16 @@ static class DatabaseToolCalls
     public static Call SetRead(HistoryRead read) => Of(nameof(SetRead), read);
 
     /// <summary>Creates the database and its app. See <see cref="AppCalls.ReadUpdate"/>.</summary>
-    public static Call Branch(string name, BranchPoint point)
-        => Of(nameof(Branch), new BranchRequest(name, point)).Idempotent(false);
+    public static Call Branch(string name, BranchPoint point, string? service = null)
+        => Of(nameof(Branch), new BranchRequest(name, point) { Service = service }).Idempotent(false);
 
     /// <summary>Creates only the database, for the preview that is being built.</summary>
     public static Call Seed(BuildClaim build, BranchPoint point)
         => Of(nameof(Seed), new BranchRequest(build.App, point, build));
+
+    /// <summary>See <see cref="DeletedData.BringBack"/>. Returns a <see cref="DatabaseSummary"/>.</summary>
+    public static Call Undelete(string app, string? name)
+        => Call.Of(Service, nameof(Undelete), new JsonObject { ["Name"] = app, ["As"] = name }.Tidy());
 
     /// <summary>Adds a snapshot of a position in the log, while the app runs on.</summary>
     public static Call Compact(CompactRequest request) => Of(nameof(Compact), request);

@@ -20,12 +20,14 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         nameof(DatabaseToolCalls.Describe) => Reply(SummaryOf(DatabaseRows.Require(tx, Name))),
         nameof(DatabaseToolCalls.List) => Reply(List()),
         nameof(DatabaseToolCalls.BeginImport) => Reply(BeginImport()),
+        nameof(DatabaseToolCalls.Prepare) => Prepare(input.Flag("WasHosted")),
         nameof(DatabaseToolCalls.BeginSnapshot) => Reply(BeginSnapshot(Request<BeginSnapshotRequest>())),
         nameof(DatabaseToolCalls.CommitSnapshot) => Reply(CommitSnapshot(Request<CommitSnapshotRequest>())),
         nameof(DatabaseToolCalls.Replace) or nameof(DatabaseToolCalls.Link)
             => Reply(Replace(Request<ReplaceRequest>())),
         nameof(DatabaseToolCalls.Seed) => Seed(Request<BranchRequest>()),
         nameof(DatabaseToolCalls.Branch) => Branch(Request<BranchRequest>()),
+        nameof(DatabaseToolCalls.Undelete) => Reply(Undelete(input.Text("As"))),
         nameof(DatabaseToolCalls.Compact) => Reply(Compact(Request<CompactRequest>())),
         nameof(DatabaseToolCalls.Prune) => Reply(Prune(Request<RestorePlan>())),
         nameof(DatabaseToolCalls.Collect) => Reply(new DatabaseGarbage(
@@ -78,6 +80,20 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         if (DatabaseRows.Find(tx, Name) is null && ManifestOf(Name) is not null)
             DatabaseRows.Create(tx, Name);
         return DatabaseDeletions.BeginImport(tx, DatabaseRows.Require(tx, Name).Id);
+    }
+
+    JsonObject Prepare(bool wasHosted)
+    {
+        var database = DatabaseRows.Find(tx, Name) ?? DatabaseRows.Create(tx, Name);
+        DatabaseRows.Save(tx, database with { WasHosted = database.WasHosted || wasHosted });
+        return [];
+    }
+
+    DatabaseSummary Undelete(string? name)
+    {
+        var mark = DeletedData.BringBack(tx, Name, name).Deleted!;
+        AppCopies.AdoptSeed(tx, name ??= mark.App, mark.Seed);
+        return SummaryOf(DatabaseRows.Require(tx, name));
     }
 
     DatabaseDeletion BeginSnapshot(BeginSnapshotRequest request) => DatabaseDeletions.BeginSnapshot(
@@ -161,22 +177,24 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
         // Unlike the app's secrets, the settings of its services belong to the version, and match its data.
         var app = AppRows.Require(tx, origin);
         source = VariableList.Of(tx, origin).FillReferences(AppRows.WholeManifest(tx, app), AppSecrets.Of(tx, app));
-        var manifest = source with
-        {
-            Name = name,
-            CreatedAt = tx.Now,
-            Http = AppHttp.Private with { Routes = source.Http.Routes },
-            Process = source.Process is { } process ? process with { Tcp = null } : null,
-            Bindings = [],
-            Triggers = [],
-            // With the origin's credentials, its services would repeat the origin's work.
-            Outbound = source.Process!.IsCompose ? [] : source.Outbound,
-        };
+        var manifest = AppCopies.BranchOf(request.Service is { } only ? WithOnly(source, only) : source, name, tx.Now);
         var deploy = AppCalls.Deploy(
             manifest, options: new() { MustBeNew = true, IsBranch = true, Pool = app.Pool ?? PoolNames.Members });
         // The rollout must see whether the database lies in a volume.
         ShareHistory(name, request.Point);
         return new AppRegistry(tx, Input.Parse(deploy.Input)).Run(deploy.Action);
+    }
+
+    static AppManifest WithOnly(AppManifest app, string name)
+    {
+        var service = app.Process!.Stack?.Find(name) ?? throw Input.Wrong("the service", "one of the app's stack");
+        return new()
+        {
+            Name = app.Name,
+            Limits = app.Limits,
+            Vars = app.Vars,
+            Process = new() { Stack = new([service with { DependsOn = [] }]), IsStrict = app.Process.IsStrict },
+        };
     }
 
     /// <summary>The preview's first deploy adopts the data.</summary>

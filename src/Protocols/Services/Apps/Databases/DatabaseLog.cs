@@ -87,7 +87,7 @@ static class DatabaseLog
         return Locate(tx, new(lease.App, new()));
     }
 
-    static RestorePlan Locate(TableTransaction tx, LocateRequest request)
+    public static RestorePlan Locate(TableTransaction tx, LocateRequest request)
     {
         var database = DatabaseRows.Require(tx, request.App);
         var oldest = DatabaseRows.Snapshots(tx, database.Id).First();

@@ -58,8 +58,25 @@ sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token
     /// <summary>Whether a host may have written any of it. Members then parse its content only in a sandbox.</summary>
     public bool WasHosted { get; init; }
 
+    /// <summary>Set while it waits for its deletion. <see cref="App"/> is then a name that no app can have.</summary>
+    public DeletionMark? Deleted { get; init; }
+
+    /// <summary>Null unless its app has upgraded PostgreSQL.</summary>
+    public UpgradeMark? Upgrade { get; init; }
+
     public SnapshotRow SnapshotOf(ChunkObjects objects) => new(Head, objects, ReplayCost) { LogBytes = LogBytes };
 }
+
+/// <param name="App">The app that had the data.</param>
+/// <param name="Until">Until then it can be brought back, in milliseconds since 1970.</param>
+/// <param name="Seed">That of the app's builds, whose generated passwords protect the data; null for none.</param>
+sealed record DeletionMark(string App, long Until, string? Seed);
+
+/// <summary>What the undo of an upgrade returns to.</summary>
+/// <param name="Sequence">The last position with the old data.</param>
+/// <param name="Time">That of the upgrade, in milliseconds since 1970.</param>
+/// <param name="ManifestId">That of the version with the old image.</param>
+sealed record UpgradeMark(string Service, long Sequence, long Time, long ManifestId);
 
 /// <summary>A whole database. One without a batch of its sequence replaces the content, as an import does.</summary>
 /// <param name="ReplayCost">That of the database at this position.</param>

@@ -5,15 +5,21 @@ static class AddOns
 {
     public const string DatabaseVariable = "DATABASE_URL", Choices = "postgres, mysql or redis";
 
+    public const string Postgres = "postgres";
+
     const string Password = AppStack.Password;
     const long MemoryBytesMin = AppStack.DefaultMemoryBytes;
+    const int ImageCharsMax = 256;
+
+    static readonly string[] PostgresImages = ["pgvector", "postgis", "timescaledb"];
 
     // The checks use TCP, because an entry script initializes the data with a server that has only a Unix socket.
     static readonly StackService[] All =
     [
-        Server("postgres", "17", 5432, "/var/lib/postgresql/data", "pg_isready -q -h 127.0.0.1 -U app") with
+        Server(Postgres, "17", 5432, PostgresServer.DefaultData, "pg_isready -q -h 127.0.0.1 -U app") with
         {
-            Environment = Variables(("POSTGRES_USER", "app"), ("POSTGRES_DB", "app"), ("POSTGRES_PASSWORD", Password)),
+            Environment = Variables(
+                ("POSTGRES_USER", "app"), ("POSTGRES_DB", "app"), ("POSTGRES_PASSWORD", Password), ("PGUSER", "app")),
             Exports = Variables((DatabaseVariable, $"postgresql://app:{Password}@postgres:5432/app"),
                 ("PGHOST", "postgres"), ("PGUSER", "app"), ("PGPASSWORD", Password), ("PGDATABASE", "app")),
             SharedMemoryBytes = 256 << 20,
@@ -33,30 +39,52 @@ static class AddOns
     ];
 
     /// <summary>The service without its image.</summary>
-    /// <exception cref="Refusal">There is none of this name.</exception>
-    public static StackService Named(string name)
+    /// <param name="choice">As in <c>postgres</c>, <c>postgres:18</c>, <c>postgres=IMAGE</c>, or only an image whose
+    /// name tells the service.</param>
+    /// <exception cref="Refusal">There is no such service.</exception>
+    public static StackService Named(string choice)
     {
-        var plain = name.Trim().ToLowerInvariant();
-        return Array.Find(All, one => one.Name == (plain == "postgresql" ? "postgres" : plain))
-            ?? throw new Refusal(Refusal.Invalid,
-                $"{AppPaths.Quote(name)} is not {Choices}; for another service or version, write a Compose file");
+        var parts = choice.Split('=', 2, StringSplitOptions.TrimEntries);
+        var (repository, tag) = Split(parts[0]);
+        var name = repository.Split('/')[^1].ToLowerInvariant();
+        var isPostgres = name is "postgresql" || (repository.Contains('/') && PostgresImages.Contains(name));
+        var service = Array.Find(All, one => one.Name == (isPostgres ? Postgres : name));
+        if (service is null || (parts is [_, _] && tag != ""))
+        {
+            throw new Refusal(Refusal.Invalid, $"{AppPaths.Quote(choice)} is not {Choices}; add a version as in "
+                + "postgres:18, or an image as in postgres=pgvector/pgvector:pg18, or write a Compose file");
+        }
+        var image = parts is [_, var given] ? given : repository.Contains('/') ? parts[0]
+            : tag == "" ? null : service.Name + tag;
+        return image is null ? service
+            : Input.IsName(image, ImageCharsMax, "._-/:@") && char.IsAsciiLetterOrDigit(image[^1])
+                ? service with { Reference = image, IsChosen = true }
+                : throw Input.Wrong($"the image {AppPaths.Quote(image)}", "a name in a registry, such as postgres:18");
     }
+
+    /// <summary>What <see cref="Named"/> takes to give another app the same image.</summary>
+    public static string ChoiceOf(StackService service)
+        => service.Reference == Named(service.Name).Reference ? service.Name : $"{service.Name}={service.Reference}";
 
     /// <summary>None for a Compose file, whatever its services are called.</summary>
     public static IEnumerable<StackService> In(AppProcess? process)
         => process is { IsCompose: false, Stack: { } stack } ? stack.Services.Where(static one => !one.IsApp) : [];
 
-    /// <summary>Of several services with one name, the first that has its image counts.</summary>
+    /// <summary>Of several services with one name, the first that has its image counts, unless an earlier one has
+    /// chosen another.</summary>
     /// <returns>Null for none.</returns>
     public static AppStack? StackOf(IEnumerable<StackService> services)
-        => services.OrderBy(static one => one.Name, StringComparer.Ordinal).ThenBy(static one => one.Image is null)
-            .DistinctBy(static one => one.Name).ToList() is [_, ..] all ? new(all) : null;
+        => services.GroupBy(static one => one.Name).OrderBy(static same => same.Key, StringComparer.Ordinal)
+            .Select(static same => same.Aggregate(static (first, next) => Suits(next, first) ? next : first))
+            .ToList() is [_, ..] all ? new(all) : null;
 
     /// <summary>Leaves the app with exactly these services.</summary>
-    public static AppProcess Select(AppProcess process, IEnumerable<string> names) => process with
+    public static AppProcess Select(AppProcess process, IEnumerable<string> choices)
     {
-        Stack = StackOf(names.Select(Named).Select(one => process.Stack?.Find(one.Name) ?? one)),
-    };
+        var wanted = choices.Select(Named).ToList();
+        var present = wanted.Select(one => process.Stack?.Find(one.Name)).OfType<StackService>();
+        return process with { Stack = StackOf(wanted.Concat(present)) };
+    }
 
     /// <summary>Gives the final services their memory limit, which a small app must not lower.</summary>
     /// <exception cref="Refusal">Two of them set the same variable.</exception>
@@ -68,7 +96,9 @@ static class AddOns
                 + $"{DatabaseVariable}; choose in app.conf, as in `with = [{a.Name}]`");
         }
         var memory = Math.Max(MemoryBytesMin, limits.MemoryBytes);
-        return process with { Stack = StackOf(In(process).Select(one => one with { MemoryBytes = memory })) };
+        var services = In(process).Select(one => one with { MemoryBytes = memory, IsChosen = null })
+            .Select(one => one.Name == Postgres ? PostgresServer.WithData(PostgresServer.DefaultData, one) : one);
+        return process with { Stack = StackOf(services) };
     }
 
     /// <summary>Warnings about URLs that the app's own variables replace.</summary>
@@ -78,6 +108,17 @@ static class AddOns
         from name in service.Exports.Keys.Intersect(manifest.Vars.Keys.Concat(secrets))
         where name.EndsWith("_URL", StringComparison.Ordinal)
         select $"the app's own var or secret {name} hides the URL of {service.Name}; remove it to use that service";
+
+    /// <summary>Whether a service can take the place of one that was only named.</summary>
+    static bool Suits(StackService present, StackService named)
+        => named.Image is null && (named.IsChosen != true || named.Reference == present.Reference);
+
+    /// <returns>The tag and the digest begin with their separator.</returns>
+    static (string Repository, string Tag) Split(string image)
+    {
+        var folder = image.Split('@')[0].LastIndexOf('/') + 1;
+        return image.IndexOfAny([':', '@'], folder) is >= 0 and var end ? (image[..end], image[end..]) : (image, "");
+    }
 
     static StackService Server(string name, string version, int port, string data, string check)
         => new(name, $"{name}:{version}")

@@ -57,6 +57,9 @@ sealed record StackService(string Name, string Reference)
     /// <summary>The registry's digest of the image, as in <c>sha256:..</c>; null for a local one.</summary>
     public string? Digest { get; init; }
 
+    /// <summary>True in the draft of an add-on whose image the user has named. It is never stored.</summary>
+    public bool? IsChosen { get; init; }
+
     /// <summary>Whether it is the app's own image, which gets all exports, vars and secrets.</summary>
     public bool IsApp { get; init; }
 

@@ -123,7 +123,20 @@ sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease,
 
     /// <summary>Null unless the new folders of the volume start with the files of a running instance.</summary>
     public FileSource? TakesFiles { get; init; }
+
+    /// <summary>Null unless it works on the data of a service.</summary>
+    public Maintenance? Maintenance { get; init; }
 }
+
+/// <summary>What a rollout does to the data of a PostgreSQL service, while the whole app is stopped. Like a migration,
+/// that reaches the log only with the switch.</summary>
+sealed record Maintenance(MaintenanceKind Kind, string Service)
+{
+    /// <summary>Its name in the app's log.</summary>
+    public const string Source = "maintenance";
+}
+
+enum MaintenanceKind { Upgrade, Password }
 
 /// <summary>An instance whose files a rollout takes. It stops first, and the rollout stays on its machine.</summary>
 sealed record FileSource(long Instance, Bytes32 Member);

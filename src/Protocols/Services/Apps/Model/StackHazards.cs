@@ -57,6 +57,8 @@ static partial class StackHazards
             where before is { Source: not null, IsReadOnly: false } && (after.Source ?? before.Source) != before.Source
             select $"{next.Name} keeps {after.Path} in {before.Source}, but would now get {after.Source}, without "
                 + $"those files; give the mount its old source, or deploy with {advice.Flag(BuildFlags.Force)}";
+        if (PostgresServer.Of(live)?.FindHazard(app, next, advice) is { } unreadable)
+            moves = moves.Append(unreadable);
         return !HasRedisLog(next) || HasRedisLog(live) ? moves
             : moves.Append($"{next.Name} would now load only its append-only log, and start empty if it has none; run "
                 + $"`quil app run {app} --service {next.Name} -- redis-cli config set appendonly yes`, wait until "

@@ -9,6 +9,7 @@ static class ProbationRules
         => (deployed.Process, previous.Process) is ({ MustAnswer: true, IsCompose: false } next, { } old)
             && deployed.Http.IsPublic == previous.Http.IsPublic && deployed.Outbound.SequenceEqual(previous.Outbound)
             && (next.Tcp ?? []).SequenceEqual(old.Tcp ?? []) && next.HasDatabase == old.HasDatabase
+            && MajorsOf(next).SequenceEqual(MajorsOf(old))
             && VolumeRules.KeptPathsOf(next).ToHashSet().SetEquals(VolumeRules.KeptPathsOf(old));
 
     /// <summary>Whether this report ends the probation. A failure of the machine or of the storage does not.</summary>
@@ -17,4 +18,7 @@ static class ProbationRules
             && instance is { IsMain: true, Goal: InstanceGoal.Run } && instance.Generation == plan.Live
             && InstanceBackoff.CodeOf(status.Error)
                 is nameof(ExitCause.Exited) or nameof(ExitCause.MemoryLimit) or InstanceBackoff.CrashLoop;
+
+    static IEnumerable<int> MajorsOf(AppProcess process)
+        => AddOns.In(process).Select(static one => PostgresServer.Of(one)?.Major).OfType<int>();
 }

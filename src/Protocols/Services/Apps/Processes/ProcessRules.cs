@@ -15,6 +15,9 @@ static class ProcessRules
 
     public static readonly TimeSpan RolloutMax = TimeSpan.FromMinutes(30);
 
+    /// <summary>For a rollout that copies all data of a database server.</summary>
+    public static readonly TimeSpan UpgradeMax = TimeSpan.FromHours(4);
+
     public static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>How long open requests may delay a stop. The short time applies if new requests wait meanwhile:
@@ -25,12 +28,17 @@ static class ProcessRules
     /// </summary>
     public static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(10);
 
+    public static TimeSpan LimitOf(Maintenance? rollout)
+        => rollout?.Kind == MaintenanceKind.Upgrade ? UpgradeMax : RolloutMax;
+
     /// <summary>The setting that needs <see cref="ChainLevel.Defaults"/>; null if there is none.</summary>
     public static string? NewSettingOf(AppManifest manifest) => manifest.Process switch
     {
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
         { Volumes: { } kept } when kept.Contains(ProcessSpec.AppPath) => $"the volume {ProcessSpec.AppPath}",
+        var process when AddOns.In(process).Any(static one => one.Environment.ContainsKey(PostgresServer.DataVariable))
+            => "that image of PostgreSQL",
         _ => null,
     };
 

@@ -29,7 +29,7 @@ static class RolloutRules
     {
         { } rollout when plan.FirstCandidate() is null => InstancePlacement.Problem(plan, rollout.Generation),
         { } rollout when now >= rollout.Deadline => $"TimedOut: the rollout was still at the step {rollout.Step} "
-            + $"after {ProcessRules.RolloutMax.TotalMinutes} minutes; see `quil status`",
+            + $"after {ProcessRules.LimitOf(rollout.Maintenance).TotalMinutes} minutes; see `quil status`",
         _ => null,
     };
 

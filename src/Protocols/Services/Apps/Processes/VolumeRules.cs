@@ -26,11 +26,12 @@ static class VolumeRules
     public static bool NeedsVolume(AppProcess process, DatabaseRow? log)
         => process.HasVolumes || (process.HasDatabase && log?.Head.Image.IsVolume == true);
 
-    /// <summary>Whether a candidate's changes stay out of the log until the switch: if they migrate a database, or
-    /// move it or an instance's files into the volume.</summary>
+    /// <summary>Whether a candidate's changes stay out of the log until the switch: if they migrate a database,
+    /// are a <see cref="Maintenance"/>, or move a database or an instance's files into the volume.</summary>
     public static bool HoldsChanges(ProcessPlan plan, AppProcess next, DatabaseRow? log)
         => (next.HasDatabase && plan.Live?.Version != plan.Rollout!.Generation.Version)
-            || plan.Rollout!.TakesFiles is not null || plan.Live is { HasLog: true, HasVolume: false }
+            || plan.Rollout!.Maintenance is not null
+            || plan.Rollout.TakesFiles is not null || plan.Live is { HasLog: true, HasVolume: false }
             || log?.Head.Image is { IsVolume: false, PageCount: > 0 };
 
     /// <summary>What the user is told when a rollout begins.</summary>

@@ -74,6 +74,26 @@ static class AppCalls
     public static Call ChangeAccess(string name, AccessChange change)
         => Of(nameof(ChangeAccess), new() { ["Name"] = name, ["Change"] = RegistryJson.ToNode(change) });
 
+    /// <summary>Adds a version in which a service has another image, and converts its data.</summary>
+    /// <param name="service">Null for the app's only PostgreSQL server.</param>
+    public static Call UpgradePostgres(string name, string? service, StackService image, long lease)
+        => Of(nameof(UpgradePostgres), new()
+        {
+            ["Name"] = name,
+            ["Service"] = service,
+            ["Image"] = RegistryJson.ToNode(image),
+            ["Lease"] = lease,
+        });
+
+    /// <summary>The response is the <see cref="UpgradeMark"/> that an undo would use.</summary>
+    public static Call FindUpgrade(string name) => Of(nameof(FindUpgrade), new() { ["Name"] = name }).Idempotent();
+
+    /// <summary>Adds a version with the image from before the upgrade. Restore the data first.</summary>
+    public static Call UndoUpgrade(string name) => Of(nameof(UndoUpgrade), new() { ["Name"] = name });
+
+    public static Call ChangePostgresPassword(string name)
+        => Of(nameof(ChangePostgresPassword), new() { ["Name"] = name });
+
     public static Call AddDomain(string name, string domain)
         => Of(nameof(AddDomain), new() { ["Name"] = name, ["Domain"] = domain });
 
@@ -87,8 +107,9 @@ static class AppCalls
     /// <summary>Lets the next deploys of a branch have all that their files ask for.</summary>
     public static Call Unseal(string name) => Of(nameof(Unseal), new() { ["Name"] = name });
 
-    public static Call Remove(string name, bool withData, AccessKeyOwner? user = null)
-        => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData }, user);
+    /// <param name="purges">See <see cref="DataFate.Purged"/>.</param>
+    public static Call Remove(string name, bool withData, AccessKeyOwner? user = null, bool purges = false)
+        => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData || purges, ["Purges"] = purges }, user);
 
     public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(answer.Open());
 

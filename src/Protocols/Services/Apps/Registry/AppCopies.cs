@@ -15,6 +15,19 @@ static class AppCopies
             : manifest;
     }
 
+    /// <summary>The first version of a branch: private, and without anything that acts beyond its own data.</summary>
+    public static AppManifest BranchOf(AppManifest source, string name, long now) => source with
+    {
+        Name = name,
+        CreatedAt = now,
+        Http = AppHttp.Private with { Routes = source.Http.Routes },
+        Process = source.Process is { } process ? process with { Tcp = null } : null,
+        Bindings = [],
+        Triggers = [],
+        // With the origin's credentials, its services would repeat the origin's work.
+        Outbound = source.Process!.IsCompose ? [] : source.Outbound,
+    };
+
     public static string[] NotesOn(TableTransaction tx, AppRow app)
     {
         const string Lacks = "gets no bindings, triggers, hosts, TCP ports or outbound access from its files";
@@ -80,15 +93,15 @@ static class AppCopies
         BuildAlerts.PreviewRemoved(tx, name, cause);
         if (AppRows.Find(tx, name) is { } app)
             new VersionSwitch(tx, app).Remove();
-        OnAppRemoved(tx, name, withData: true);
+        OnAppRemoved(tx, name, DataFate.Purged);
     }
 
     /// <returns>Notes for the user; empty if the app has left nothing.</returns>
-    public static string[] OnAppRemoved(TableTransaction tx, string name, bool withData)
+    public static string[] OnAppRemoved(TableTransaction tx, string name, DataFate fate)
     {
         VariableList.Remove(tx, name);
         if (AppSource.Find(tx, name) is not { } source)
-            return DatabaseRetention.OnAppRemoved(tx, name, withData);
+            return DatabaseRetention.OnAppRemoved(tx, name, fate);
         PreviewRules.Of(tx, name).ForEach(preview => RemovePreview(tx, preview.App, "its app was removed"));
         BuildRows.Of(tx, name).ForEach(build => BuildRows.Remove(tx, build));
         RepositoryPoll.Remove(tx, name);
@@ -98,10 +111,18 @@ static class AppCopies
             tx.Remove(PreviewRules.IndexOf(mark.Parent) + name);
             tx.ClearAlarm(mark.Expires, PreviewRules.Alarm, name);
         }
-        var notes = DatabaseRetention.OnAppRemoved(tx, name, withData || source.Preview is not null);
+        var notes = DatabaseRetention.OnAppRemoved(
+            tx, name, source.Preview is null ? fate : DataFate.Purged, source.Seed);
         // The generated passwords protect the data that is kept.
         if (DatabaseRows.Find(tx, name) is not null)
             new AppSource(name, source.Seed).Save(tx);
         return [.. notes, "its builds, their settings and its previews are deleted"];
+    }
+
+    /// <summary>Gives the builds of a name the generated passwords that protect its data.</summary>
+    public static void AdoptSeed(TableTransaction tx, string name, string? seed)
+    {
+        if (seed is not null)
+            (AppSource.FindOrNew(tx, name) with { Seed = seed }).Save(tx);
     }
 }

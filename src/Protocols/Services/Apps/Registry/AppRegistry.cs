@@ -14,6 +14,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     int? Version => (int?)input.Number(nameof(Version), 1, int.MaxValue);
 
+    DataFate Fate => input.Flag("Purges") ? DataFate.Purged : input.Flag("WithData") ? DataFate.Deleted : DataFate.Kept;
+
     long? Revision => input.Number(nameof(Revision), 0, long.MaxValue);
 
     public JsonObject Run(string action) => action switch
@@ -27,6 +29,14 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.SetSecrets) => SetSecrets(App(UpdateSettings)),
         nameof(AppCalls.ChangeAccess) when tx.User == Call.Root
             => RegistryJson.ToNode(ChangeAccess(App(UpdateSettings))),
+        nameof(AppCalls.UpgradePostgres) when tx.User == Call.Root
+            => RegistryJson.ToNode(UpgradePostgres(App(UpdateCode))),
+        nameof(AppCalls.FindUpgrade) when tx.User == Call.Root
+            => RegistryJson.ToNode(PostgresChanges.RequireUndo(tx, App(UpdateCode)).Mark),
+        nameof(AppCalls.UndoUpgrade) when tx.User == Call.Root => RegistryJson.ToNode(
+            ReplaceService(App(UpdateCode), PostgresChanges.RequireUndo(tx, App(UpdateCode)).Service)),
+        nameof(AppCalls.ChangePostgresPassword) when tx.User == Call.Root
+            => RegistryJson.ToNode(ChangePostgresPassword(App(UpdateSettings))),
         nameof(AppCalls.AddDomain) => Edit(app => AppDomains.AddDomain(tx, app, input.Required("Domain"))),
         nameof(AppCalls.RemoveDomain) => Edit(app => AppDomains.RemoveDomain(tx, app, input.Required("Domain"))),
         nameof(AppCalls.SetPassword) => Edit(app => app with { PasswordHash = input.Text("Hash") }),
@@ -114,7 +124,9 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (options.ExpectedRevision is { } expected)
             RequireRevision(AppRows.Require(tx, manifest.Name), expected);
 
-        return AddVersion(AppCopies.Equip(tx, old ?? Create(manifest.Name)), manifest, options, lease, build);
+        var app = old ?? (options.Restored is { } restored ? AppBackup.Apply(tx, Create(manifest.Name), restored)
+            : Create(manifest.Name));
+        return AddVersion(AppCopies.Equip(tx, app), manifest, options, lease, build);
     }
 
     AppUpdate AddVersion(AppRow app, AppManifest manifest, DeployOptions options, long? lease, BuildRow? build)
@@ -163,9 +175,37 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         return update with { Notes = [.. update.Notes, .. change.NotesOn(manifest)] };
     }
 
-    /// <param name="manifest">That of the origin, with other access.</param>
+    AppUpdate UpgradePostgres(AppRow app)
+    {
+        if (!UploadLeases.TryEnd(tx, input.RequiredNumber("Lease", 1, long.MaxValue)))
+            throw new Refusal(AppCalls.Conflict, "the upload has expired; try again");
+        var server = PostgresChanges.Require(tx, app, input.Text("Service"));
+        var next = PostgresChanges.Upgraded(server, RegistryJson.From<StackService>(input.Object("Image")));
+        return ReplaceService(app, next, new(MaintenanceKind.Upgrade, server.Name));
+    }
+
+    AppUpdate ReplaceService(AppRow app, StackService next, Maintenance? maintenance = null)
+    {
+        var live = AppRows.Version(tx, app.Serial, app.Version);
+        var manifest = PostgresChanges.With(AppRows.WholeManifest(tx, app), next);
+        var update = ActivateCopy(app, live, manifest, live.Previous, maintenance);
+        return update with { Notes = [.. update.Notes, PostgresChanges.AdviceOn(manifest.Process!, next)] };
+    }
+
+    AppUpdate ChangePostgresPassword(AppRow app)
+    {
+        var first = PostgresServer.In(AppRows.WholeManifest(tx, app).Process).FirstOrDefault();
+        var server = PostgresChanges.Require(tx, app, first?.Name);
+        return server.Service.Environment.GetValueOrDefault("POSTGRES_PASSWORD") == AppStack.Password
+            ? new ProcessRollouts(tx, app.Serial) { Maintenance = new(MaintenanceKind.Password, server.Name) }.Restart()
+            : throw new Refusal(Refusal.Invalid, $"the password of {server.Name} comes from the Compose file; "
+                + $"change it with \\password in `quil app postgres psql {app.Name}`, then in its variables");
+    }
+
+    /// <param name="manifest">That of the origin, with other access or another image of PostgreSQL.</param>
     /// <param name="previous">Where a rollback of the copy leads.</param>
-    AppUpdate ActivateCopy(AppRow app, AppVersionRow origin, AppManifest manifest, int previous)
+    AppUpdate ActivateCopy(
+        AppRow app, AppVersionRow origin, AppManifest manifest, int previous, Maintenance? maintenance = null)
     {
         ManifestRules.Check(manifest);
         VersionRetention.RequireRoom(tx, app);
@@ -183,7 +223,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             CopyOf = origin.CopyOf ?? origin.Number,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
-        var rollouts = new ProcessRollouts(tx, app.Serial);
+        var rollouts = new ProcessRollouts(tx, app.Serial) { Maintenance = maintenance };
         // Until a version has started, its release command is still due.
         return rollouts.Activate(
             app with { LastVersion = version.Number }, version, manifest, new(), app.Pool, rollouts.Plan.Live is null);
@@ -235,10 +275,12 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         AppCopies.RequireConfined(tx, manifest);
         var (live, isCopy) = (AppRows.Manifest(tx, app), AppRows.Version(tx, app.Serial, app.Version).CopyOf > 0);
         var kept = AccessChange.ForRollback(live, isCopy, manifest);
-        var update = kept is null
+        var whole = AppRows.WholeManifest(tx, app with { Version = number });
+        var servers = PostgresChanges.ForRollback(AppRows.WholeManifest(tx, app), whole);
+        var update = kept is null && servers is []
             ? new ProcessRollouts(tx, app.Serial).Activate(app, version, manifest, deploy: null, app.Pool)
-            : ActivateCopy(app, version, kept.ApplyTo(AppRows.WholeManifest(tx, app with { Version = number })),
-                version.Previous);
+            : ActivateCopy(
+                app, version, servers.Aggregate(kept?.ApplyTo(whole) ?? whole, PostgresChanges.With), version.Previous);
         string[] copy = kept is null ? [] :
         [
             $"version {update.App.Version} is version {number} with the restricted access that you have chosen; "
@@ -246,7 +288,11 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         ];
         return update with
         {
-            Notes = [.. update.Notes, .. copy, .. AccessChange.NotesOnRollback(live, update.Manifest)],
+            Notes =
+            [
+                .. update.Notes, .. copy, .. AccessChange.NotesOnRollback(live, update.Manifest),
+                .. servers.Select(static one => $"{one.Name} stays at {one.Reference}, the version of its data"),
+            ],
         };
     }
 
@@ -282,13 +328,13 @@ sealed class AppRegistry(TableTransaction tx, Input input)
 
     AppUpdate Remove(AppRow app)
     {
-        if (!input.Flag("WithData") && ActorSetup.HasState(tx, app.Serial))
+        if (Fate == DataFate.Kept && ActorSetup.HasState(tx, app.Serial))
         {
             throw new Refusal(AppCalls.Conflict,
                 $"the actors of '{app.Name}' have state; `quil app rm {app.Name} --with-data` deletes it too");
         }
         var removed = new VersionSwitch(tx, app).Remove();
-        return removed with { Notes = AppCopies.OnAppRemoved(tx, app.Name, input.Flag("WithData")) };
+        return removed with { Notes = AppCopies.OnAppRemoved(tx, app.Name, Fate) };
     }
 
     /// <returns>Null unless the call deletes the database or the builds of an app that does not exist.</returns>
@@ -296,8 +342,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     {
         var name = input.Required("Name");
         return tx.User == Call.Root && AppRows.Find(tx, name) is null
-            && (input.Flag("WithData") || AppSource.Find(tx, name) is not null)
-            && AppCopies.OnAppRemoved(tx, name, input.Flag("WithData")) is [_, ..] notes
+            && (Fate != DataFate.Kept || AppSource.Find(tx, name) is not null)
+            && AppCopies.OnAppRemoved(tx, name, Fate) is [_, ..] notes
                 ? new(new(name, 0, 0, 0, 0, tx.Now, tx.Now, IsDisabled: false), new() { Name = name }, notes) : null;
     }
 

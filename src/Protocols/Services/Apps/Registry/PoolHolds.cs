@@ -11,8 +11,8 @@ static class PoolHolds
     {
         if (DatabaseRows.Find(tx, app) is not { } own || Related(tx, own.Id) is not { Count: > 1 } related)
             return;
-        var others = tx.All<DatabaseRow>(DatabaseRows.Prefix).Where(one => one.Id != own.Id && related.Contains(one.Id))
-            .ToList();
+        var others = tx.All<DatabaseRow>(DatabaseRows.Prefix)
+            .Where(one => one.Id != own.Id && one.Deleted is null && related.Contains(one.Id)).ToList();
         foreach (var other in others)
         {
             // Data without an app has no pool, and is checked when a deploy adopts it. No host may read it until then.

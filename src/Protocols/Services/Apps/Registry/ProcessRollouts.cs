@@ -19,6 +19,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     /// <summary>A change takes effect with <see cref="Commit"/>.</summary>
     public ProcessPlan Plan { get; set; } = ProcessRows.Plan(tx, serial) ?? new();
 
+    /// <summary>For the rollout that this object begins.</summary>
+    public Maintenance? Maintenance { get; init; }
+
     /// <summary>Long polls on this are woken by each change of the plan.</summary>
     public string Topic => ProcessRows.PlanKey(serial);
 
@@ -96,8 +99,10 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             : change.Stage(version, manifest);
         foreach (var worker in deploy is { IsBranch: true } ? process.Types().Except([AppProcess.WebType]) : [])
             Plan = Plan with { Scale = Plan.Scale.SetItem(worker, 0) };
+        if (deploy?.Restored is { } restored)
+            Plan = Plan with { Scale = restored.Scale };
         update = Begin(update, deploy is null ? tx.NextNumber() : version.ManifestId,
-            releases && deploy is { IsBranch: false }, pool, SourceOf(deploy?.TakesFilesOf));
+            releases && deploy is { IsBranch: false, Restored: null }, pool, SourceOf(deploy?.TakesFilesOf));
         // A branch must not repeat its origin's work, not even to show that it starts.
         if (deploy is { IsBranch: true } && Plan.Rollout?.Generation.MainWorker is not null)
         {
@@ -260,8 +265,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         if (Plan.Live is null && version == App.Version)
             SetPool(pool);
         var rollout = new Rollout(NewGeneration(id, version, process) with { Pool = pool }, RolloutStep.Preparing,
-            isDeploy && process.Release is not null, tx.Now + (long)ProcessRules.RolloutMax.TotalMilliseconds);
-        Plan = Plan with { Rollout = rollout with { TakesFiles = files } };
+            isDeploy && process.Release is not null,
+            tx.Now + (long)ProcessRules.LimitOf(Maintenance).TotalMilliseconds);
+        Plan = Plan with { Rollout = rollout with { TakesFiles = files, Maintenance = Maintenance } };
         Commit();
         return update with { App = App with { Version = version }, Rollout = id };
     }

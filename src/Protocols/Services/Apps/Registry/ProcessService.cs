@@ -225,6 +225,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
             return [];
         if (!RolloutRules.MaySwitch(Plan, instance.Id))
             throw ProcessCalls.PlanChanged();
+        PostgresChanges.BeforeSwitch(tx, App, Plan.Rollout!.Maintenance);
         if (_request.Migration is { } migration)
             DatabaseLog.Commit(tx, migration);
         Rollouts.Switch(_request.Note);

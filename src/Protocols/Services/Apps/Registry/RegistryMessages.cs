@@ -32,6 +32,9 @@ sealed record DeployOptions
     /// <inheritdoc cref="AppVersionRow.Project"/>
     public IReadOnlyList<string>? Project { get; init; }
 
+    /// <summary>For a new app from a backup. Its release command is skipped.</summary>
+    public RestoredSettings? Restored { get; init; }
+
     /// <summary>Null unless a member's build deploys it.</summary>
     public BuildClaim? Build { get; init; }
 }
@@ -81,6 +84,7 @@ sealed record AppChanges(long Revision, IReadOnlyList<DeployedApp> Changed, IRea
 [JsonSerializable(typeof(AppDescription))]
 [JsonSerializable(typeof(AppUpdate))]
 [JsonSerializable(typeof(PoolFit))]
+[JsonSerializable(typeof(UpgradeMark))]
 [JsonSerializable(typeof(UploadLease))]
 [JsonSerializable(typeof(FileReferences))]
 [JsonSerializable(typeof(DeletionBatch))]

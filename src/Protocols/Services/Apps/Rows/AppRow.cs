@@ -57,7 +57,8 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
     /// <summary>Null unless a member has built it.</summary>
     public VersionOrigin? Origin { get; init; }
 
-    /// <summary>The deployed version from which it differs only by an <see cref="AccessChange"/>.</summary>
+    /// <summary>The deployed version from which it differs only by an <see cref="AccessChange"/> or by
+    /// <see cref="PostgresChanges"/>.</summary>
     public int? CopyOf { get; init; }
 
     /// <summary>The number of the table at which its build read the app's variables; null for its own.</summary>

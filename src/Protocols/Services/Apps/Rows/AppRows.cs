@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>The registry's rows, as the other services of apps use them. Nothing here checks rights.</summary>
 static class AppRows
 {
-    public const string Prefix = "app/", ManifestPrefix = "app-manifest/";
+    public const string Prefix = "app/", ManifestPrefix = "app-manifest/", AllData = "app-data/";
 
     /// <summary>Error codes.</summary>
     public const string NoSuchApp = "NoSuchApp", NoSuchVersion = "NoSuchVersion";
@@ -105,7 +105,7 @@ static class AppRows
     }
 
     /// <summary>A prefix, ending in a slash, for other services' rows. They are discarded with the app.</summary>
-    public static string DataPrefix(long serial) => $"app-data/{TableTransaction.Sorted(serial)}/";
+    public static string DataPrefix(long serial) => $"{AllData}{TableTransaction.Sorted(serial)}/";
 
     public static string RegistryPrefix(long serial) => $"app-registry/{TableTransaction.Sorted(serial)}/";
 

@@ -74,7 +74,7 @@ static class BuildFlags
         [
             .. Enumerable.Repeat("--database", process.HasDatabase ? 1 : 0),
             .. Each("--volume", ImageStack.VolumesOf(process)),
-            .. Each("--with", AddOns.In(process).Select(static one => one.Name)),
+            .. Each("--with", AddOns.In(process).Select(AddOns.ChoiceOf)),
         ],
     };
 
