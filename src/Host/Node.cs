@@ -167,6 +167,9 @@ sealed class Node : IAsyncDisposable
             settings.Node.AccessKeyFile, settings.Admin.TokenFile);
         var marker = await StateMarkerFile.OpenAsync(
             settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots);
+        var collector = LogExport.Start(settings.Logs.Collector, settings.Node.Name);
+        if (collector is not null)
+            Own(collector);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -193,6 +196,7 @@ sealed class Node : IAsyncDisposable
             Audit = settings.Audit,
             Alerts = new AlertPorts(settings.Apps.Domain ?? "localhost", settings.Dns, TimeProvider.System),
             Logs = new(),
+            LogCollector = collector,
             QueueQuotas = settings.Queues,
             SpareBytes = () => DiskUsage.SpareOf(settings.Node.Data),
             Scrub = settings.Files.Scrub,

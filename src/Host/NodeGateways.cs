@@ -93,9 +93,11 @@ sealed class NodeGateways(
         var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
         var market = new MarketFilePage(new MarketEndpoints(admin).OpenFileAsync, TimeProvider.System);
         var hosts = new AppHosts(settings.Apps.Domain);
+        var recorder = new RequestRecorder(() => platform.Requests, http => platform.Gateway.HandleAsync(http));
+        RequestMetrics.Register(meter, metrics, () => platform.Requests?.Totals());
         var serveApp = ReadyProbe.Before(ports.Feed, tls.BeforeApps(relay.Before(git.Before(market.Before(
             host => hosts.IsFreeDomain(apps.Ports.Directory, host), HttpSpans.Around(
-                "apps", http => AppAudit.RecordAsync(actors.Audit, http, platform.Gateway.HandleAsync)))))));
+                "apps", http => AppAudit.RecordAsync(actors.Audit, http, recorder.HandleAsync)))))));
         if (cluster is not null)
         {
             // After the drain, during which a leader still accepts requests.

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
-using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
-using QuilActors.Crypto.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Storage.Ports;
 
@@ -15,37 +13,18 @@ static class TraceExport
     /// <summary>Further spans are dropped, so that a slow collector costs no more memory.</summary>
     const int QueuedSpansMax = 16_384, DelayMilliseconds = 1_000;
 
-    static readonly string[] CertificateVariables =
-        ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE"];
-
     /// <summary>Call it before the node starts. Disposal sends the remaining spans.</summary>
     public static IDisposable? Start(NodeSettings settings, TextWriter log)
         => settings.Tracing is { } tracing ? Build(tracing, settings.Node.Name, new NodeLog(log)) : null;
 
     /// <summary>A method of its own, so that a node without tracing does not load the SDK.</summary>
     static Provider Build(TracingSettings tracing, string node, NodeLog log)
-    {
-        var options = new OtlpExporterOptions
-        {
-            Endpoint = tracing.Endpoint,
-            Protocol = tracing.Protocol == TracingProtocol.Grpc
-                ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
-        };
-        // Only the SDK's own client uses the certificates that these variables name.
-        if (!Array.Exists(CertificateVariables, static name => Environment.GetEnvironmentVariable(name) is not null))
-        {
-            options.HttpClientFactory = () => new(new SocketsHttpHandler { ConnectCallback = Connector.OpenAsync })
-            { Timeout = TimeSpan.FromMilliseconds(options.TimeoutMilliseconds) };
-        }
-        return new(Sdk.CreateTracerProviderBuilder().AddSource(TraceSpan.SourceName)
-            .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddTelemetrySdk()
-                .AddService("quil", serviceVersion: Node.Version(), serviceInstanceId: node)
-                .AddEnvironmentVariableDetector())
+        => new(Sdk.CreateTracerProviderBuilder().AddSource(TraceSpan.SourceName)
+            .SetResourceBuilder(OtlpSetup.ResourceOf(node))
             .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(tracing.SampleRatio)))
             .AddProcessor(new BatchActivityExportProcessor(
-                new LoggingExporter(options, log), QueuedSpansMax, DelayMilliseconds))
+                new LoggingExporter(tracing.Collector, log), QueuedSpansMax, DelayMilliseconds))
             .Build());
-    }
 
     sealed class Provider(IDisposable sdk) : IDisposable
     {
@@ -53,9 +32,10 @@ static class TraceExport
     }
 
     /// <summary>The SDK reports failures only to an event source, where no operator would see them.</summary>
-    sealed class LoggingExporter(OtlpExporterOptions options, NodeLog log) : OtlpTraceExporter(options)
+    sealed class LoggingExporter(OtlpCollector collector, NodeLog log)
+        : OtlpTraceExporter(OtlpSetup.OptionsOf(collector))
     {
-        readonly string _collector = options.Endpoint.GetLeftPart(UriPartial.Path);
+        readonly string _collector = collector.Address;
         ExportResult _last = ExportResult.Success;
 
         public override ExportResult Export(in Batch<Activity> activityBatch)

@@ -114,6 +114,7 @@ sealed class HealthProbes(
             TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
             LogProblem = actors.Logs?.Problem,
+            LogExportProblem = actors.Logs?.ExportProblem,
             AlertIssues = feed.AlertIssues,
             AppIssues = _appIssues,
             Relays = feed.Relays,

@@ -10,6 +10,9 @@ namespace QuilActors.Actors.Apps;
 [Secret]
 sealed class AppRuntime
 {
+    readonly Lock _measuring = new();
+    readonly UsageSampler _usage;
+
     public AppRuntime(ActorSystem system, IActorRef os, ServicesSettings node, IPoolHosts hosts)
     {
         var ports = node.Ports.Apps!;
@@ -19,6 +22,8 @@ sealed class AppRuntime
         var members = new AppMembers(node) { Hosts = hosts };
         Activity = new AppActivity(system, ports);
         LocalApps = new LocalApps(system, ports, members);
+        Requests = new RequestLog(system, ports, members.NameOf);
+        _usage = new UsageSampler(LocalApps);
         var snapshots = new SnapshotRoom(system, node.Ports.RandomBytes);
         var caches = new MemberCaches(system, node.Ports, LocalApps);
         var report = new OwnReport(system, ports, members.Self, LocalApps, snapshots, caches);
@@ -53,7 +58,7 @@ sealed class AppRuntime
         Verifier = new ReceiptVerifier(Scope, receipts, members);
         if (ports.Meter is { } meter)
         {
-            AppMetrics.Register(meter, Activity);
+            AppMetrics.Register(meter, Activity, MeasureUsage);
             ProcessMetrics.Register(meter, LocalApps);
             ProcessMetrics.Register(meter, ports.Tcp);
             if (ports.Databases is { } databases)
@@ -67,6 +72,8 @@ sealed class AppRuntime
     public AppScope Scope { get; }
 
     public AppActivity Activity { get; }
+
+    public RequestLog Requests { get; }
 
     public LocalApps LocalApps { get; }
 
@@ -89,4 +96,14 @@ sealed class AppRuntime
     public Props PeersProps { get; }
 
     public Props ReportsProps { get; }
+
+    /// <summary>Adds what this node's sandboxes have used since the last call to the <see cref="Activity"/>.</summary>
+    public void MeasureUsage()
+    {
+        lock (_measuring)
+        {
+            foreach (var (app, processor, memory) in _usage.Take())
+                Activity.RecordUsage(app.Serial, app.Name, processor, memory);
+        }
+    }
 }

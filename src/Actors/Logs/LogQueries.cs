@@ -4,26 +4,47 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Logs;
 
-/// <summary>Reads an app's lines and samples from all members. Each author's series is joined with a copy, which has
+/// <summary>Reads an app's lines and metrics from all members. Each author's series is joined with a copy, which has
 /// what the author has lost, or stands in for it.</summary>
 sealed class LogQueries(LogArchive archive)
 {
     /// <param name="app">Its serial, or <see cref="SeriesId.Node"/>.</param>
-    public async Task<AppLogPage> ReadLinesAsync(long app, AppLogQuery query)
+    /// <param name="parts">By default the output.</param>
+    public async Task<AppLogPage> ReadLinesAsync(long app, AppLogQuery query, LogPart[]? parts = null)
     {
         var merge = new AppLogMerge(query);
-        var authors = await ReadAsync(
-            new(app, SeriesKind.Lines), id => new ArchiveRequest.ReadLines(id, query, merge.PositionOf(id.Author)));
-        var page = merge.Merge([.. authors.Select(static one => new MemberLog(one.Key, one.Name,
-            one.Answers is [] ? null : AppLogSlice.Union([.. one.Answers.Select(static answer => answer.Lines!)])))]);
-        var silent = authors.Where(static one => one.IsSilent).Select(static one => one.Name);
-        return page with { Unreachable = [.. page.Unreachable.Union(silent)] };
+        var read = await Task.WhenAll((parts ?? [LogPart.Output]).Select(async part => (Part: part,
+            Authors: await ReadAsync(new(app, SeriesId.KindOf(part)),
+                id => new ArchiveRequest.ReadLines(id, query, merge.PositionOf(id.Author, part))))));
+        var page = merge.Merge([.. read.SelectMany(static one => one.Authors, static (one, author) => new MemberLog(
+            author.Key, author.Name,
+            author.Answers is [] ? null : AppLogSlice.Union([.. author.Answers.Select(static found => found.Lines!)]),
+            one.Part))]);
+        return page with { Unreachable = [.. page.Unreachable.Union(read.SelectMany(one => SilentOf(one.Authors)))] };
+    }
+
+    public async Task<AppMetricsView> ReadMetricsAsync(long app, MetricPeriods periods)
+    {
+        var samples = ReadSamplesAsync(app, periods.Since);
+        var authors = !archive.HasRequests ? null : await ReadAsync(
+            new(app, SeriesKind.RequestSummaries), id => new ArchiveRequest.ReadSummaries(id, periods));
+        // An author and its copies have each added up a period, so the fullest sum counts.
+        var summaries = authors?.SelectMany(static author => author.Answers.SelectMany(static one => one.Summaries!)
+            .Select(LogBatch.SummaryIn).OfType<RequestSummary>()
+            .GroupBy(static one => one.Minute, static (_, sums) => sums.MaxBy(static one => one.Requests)!));
+        return AppMetricsView.Of(await samples, summaries?.ToList(), periods) with
+        {
+            Unreachable = [.. SilentOf(authors ?? [])],
+        };
     }
 
     /// <param name="since">In milliseconds since 1970.</param>
     public async Task<IEnumerable<AppSample>> ReadSamplesAsync(long app, long since)
         => (await ReadAsync(new(app, SeriesKind.Samples), id => new ArchiveRequest.ReadSamples(id, since)))
             .SelectMany(static author => author.Answers.SelectMany(static one => one.Samples!).Distinct());
+
+    static IEnumerable<string> SilentOf(Author[] authors)
+        => authors.Where(static one => one.IsSilent).Select(static one => one.Name);
 
     async Task<Author[]> ReadAsync(ArchiveRequest.Find find, Func<SeriesId, ArchiveRequest> requestFor)
     {

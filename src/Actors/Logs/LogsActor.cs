@@ -21,6 +21,8 @@ sealed class LogsActor : ReceiveActor
     {
         _archive = archive;
         archive.Writer = Context.ActorOf(LogStoreActor.Props(node.Ports, archive, os), "store");
+        if (node.Ports.LogCollector is not null)
+            archive.Exporter = Context.ActorOf(LogExportActor.Props(node.Ports, archive), "export");
         node.Net.Tell(PeerProtocols.Logs.ServedBy(Self));
         Receive<RequestReceived>(received => Background.Pipe(
             () => archive.ServeAsync(received), Sender, failure: static fault => new RefuseRequest(fault.Message)));

@@ -7,9 +7,10 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Logs;
 
-/// <summary>What this node has in memory for the store: its apps' lines and samples, and its own warnings. One task
-/// stores them, and any may read.</summary>
-sealed class OwnLogs(NodePorts ports)
+/// <summary>What this node has in memory for the store: its apps' lines, requests and samples, and its own
+/// warnings. One task stores them, and any may read.</summary>
+/// <param name="hasRequests">See <see cref="LogArchive.HasRequests"/>. Until then, their lines wait.</param>
+sealed class OwnLogs(NodePorts ports, Func<bool> hasRequests)
 {
     /// <summary>Per app and flush. It exceeds what one process may print meanwhile.</summary>
     const int FlushBytesMax = 2 << 20;
@@ -20,18 +21,24 @@ sealed class OwnLogs(NodePorts ports)
     const long RestartGap = 1L << 30;
 
     readonly AppLogs _warnings = new(origin: 0);
-    volatile AppLogs? _apps;
-    AppSampler? _sampler;
+    volatile AppRuntime? _apps;
     ulong _lastWarning;
     long _base, _minute;
 
     public bool HasApps => _apps is not null;
 
-    public bool HasBacklog => _apps?.HasBacklog == true;
+    public bool HasBacklog => Storable().Any(static one => one.Logs.HasBacklog);
+
+    /// <summary>The position that all entries of this run follow.</summary>
+    public long Start => _base;
 
     /// <param name="onBacklog">See <see cref="AppLogs.OnBacklog"/>.</param>
     public void Attach(AppRuntime runtime, Action onBacklog)
-        => (runtime.Activity.Logs.OnBacklog, _sampler, _apps) = (onBacklog, new(runtime), runtime.Activity.Logs);
+    {
+        _apps = runtime;
+        foreach (var (_, logs) in OfApps())
+            logs.OnBacklog = onBacklog;
+    }
 
     /// <summary>Makes this run's sequence numbers exceed the stored ones. After the loss of the disk, the time makes
     /// them exceed those of the copies.</summary>
@@ -45,32 +52,53 @@ sealed class OwnLogs(NodePorts ports)
     }
 
     public bool HasNews(long now) => now / TimeSpan.MillisecondsPerMinute != _minute
-        || ports.Feed.Logs.Last != _lastWarning || _warnings.HasUnstored || _apps?.HasUnstored == true;
+        || ports.Feed.Logs.Last != _lastWarning || Storable().Any(static one => one.Logs.HasUnstored);
 
     /// <summary>The entries in memory that follow a stored position.</summary>
-    public AppLogSlice After(long app, long position)
+    public AppLogSlice After(SeriesId series, long position)
     {
-        if ((app == SeriesId.Node ? _warnings : _apps) is not { } logs)
+        var logs = series.App == SeriesId.Node ? _warnings : Array.Find(OfApps(), one => one.Kind == series.Kind).Logs;
+        if (logs is null)
             return new([], position, HasMore: false, HasGap: false);
-        var slice = logs.After(app, position - _base + logs.Origin);
+        var slice = logs.After(series.App, position - _base + logs.Origin);
         return slice with { Entries = Renumber(logs, slice.Entries), Next = slice.Next - logs.Origin + _base };
     }
+
+    /// <summary>The sample of the minute that is not stored yet; null if the app has used nothing in it.</summary>
+    public AppSample? SampleOf(long app)
+    {
+        _apps?.MeasureUsage();
+        return _apps?.Activity.PeekSample(app) is { } sample ? sample with { Minute = _minute } : null;
+    }
+
+    /// <summary>The same for its requests.</summary>
+    public RequestSummary? SummaryOf(long app) => _apps?.Requests.Summarize(app, _minute);
 
     /// <param name="store">Null if there is no room. Lines then wait in memory for as long as they fit.</param>
     public async Task FlushAsync(LogStore? store, long now)
     {
         CollectWarnings();
+        _apps?.Requests.WriteNotes();
         var samples = TakeSamples(store, now);
         if (store is null)
             return;
-        var parts = new[] { _warnings, _apps }.OfType<AppLogs>()
-            .SelectMany(static logs => logs.Unstored(FlushBytesMax), static (logs, lines) => (logs, lines)).ToList();
+        var parts = Storable().SelectMany(static one => one.Logs.Unstored(FlushBytesMax),
+            static (one, lines) => (one.Kind, one.Logs, lines)).ToList();
         await store.AppendAsync(samples.Concat(parts.Select(part => LogBatch.Of(
-            IdOf(part.lines.App, SeriesKind.Lines), ports.Identity.Name, Renumber(part.logs, part.lines.Entries)))));
-        parts.ForEach(static part => part.logs.MarkStored(part.lines));
+            IdOf(part.lines.App, part.Kind), ports.Identity.Name, Renumber(part.Logs, part.lines.Entries)))));
+        parts.ForEach(static part => part.Logs.MarkStored(part.lines));
     }
 
-    SeriesId IdOf(long app, SeriesKind kind) => new(ports.Identity.PublicKey, app, kind);
+    public SeriesId IdOf(long app, SeriesKind kind) => new(ports.Identity.PublicKey, app, kind);
+
+    (SeriesKind Kind, AppLogs Logs)[] OfApps() => _apps is not { } apps ? [] :
+    [
+        (SeriesKind.Lines, apps.Activity.Logs), (SeriesKind.Requests, apps.Requests.LinesOf(LogPart.Requests)),
+        (SeriesKind.Problems, apps.Requests.LinesOf(LogPart.Problems)),
+    ];
+
+    IEnumerable<(SeriesKind Kind, AppLogs Logs)> Storable()
+        => OfApps().Where(one => one.Kind == SeriesKind.Lines || hasRequests()).Prepend((SeriesKind.Lines, _warnings));
 
     AppLogEntry[] Renumber(AppLogs logs, IEnumerable<AppLogEntry> entries)
         => [.. entries.Select(one => one with { Sequence = one.Sequence - logs.Origin + _base })];
@@ -78,12 +106,17 @@ sealed class OwnLogs(NodePorts ports)
     LogBatch[] TakeSamples(LogStore? store, long now)
     {
         (var ended, _minute) = (_minute, now / TimeSpan.MillisecondsPerMinute);
-        return ended == _minute || _sampler?.Take() is not { } samples || store is null ? [] :
+        if (ended == _minute || _apps is not { } apps)
+            return [];
+        apps.MeasureUsage();
+        var samples = apps.Activity.TakeSamples().Select(
+            one => (Id: IdOf(one.Key, SeriesKind.Samples), Payload: (one.Value with { Minute = ended }).Encode()));
+        var summaries = apps.Requests.EndMinute(ended).Where(_ => hasRequests()).Select(
+            one => (Id: IdOf(one.Serial, SeriesKind.RequestSummaries), Payload: LogBatch.PayloadOf(one.Summary)));
+        return store is null ? [] :
         [
-            .. from sample in samples
-               let id = IdOf(sample.Key, SeriesKind.Samples)
-               select new LogBatch(id, ports.Identity.Name, Math.Max(now, store.EndOf(id) + 1), now,
-                   (sample.Value with { Minute = ended }).Encode()),
+            .. samples.Concat(summaries).Select(one => new LogBatch(
+                one.Id, ports.Identity.Name, Math.Max(now, store.EndOf(one.Id) + 1), now, one.Payload)),
         ];
     }
 

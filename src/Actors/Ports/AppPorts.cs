@@ -16,6 +16,9 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     /// <summary>Set when /user/storage has started.</summary>
     public IWorkerMarket? Workers { get; set; }
 
+    /// <summary>Whether HTTP requests get lines, and their paths are counted.</summary>
+    public bool LogsRequests { get; init; } = true;
+
     /// <summary>The slots of handlers. Actors have half as many in addition.</summary>
     public SlotLimits Slots { get; init; } = new();
 

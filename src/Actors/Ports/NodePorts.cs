@@ -115,6 +115,8 @@ sealed record NodePorts
     /// <summary>Null for a node that keeps logs only in memory.</summary>
     internal LogRetention? Logs { get; init; }
 
+    internal ILogCollector? LogCollector { get; init; }
+
     internal QueueQuotas QueueQuotas { get; init; } = QueueQuotas.Default;
 
     /// <summary>The free space of the data folder's disk beyond its reserve; null if there is no disk.</summary>

@@ -18,5 +18,5 @@ static class AppCommand
         AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
         BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),
         SourceVerbs.Connect(context), SourceVerbs.Previews(context), AppActorCommand.Build(context),
-        JobCommand.Build(context), VerifyVerb.Build(context));
+        MetricsVerb.Build(context), JobCommand.Build(context), VerifyVerb.Build(context));
 }

@@ -23,6 +23,9 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
 
     public string? Service { get; init; }
 
+    /// <summary>One of the <see cref="LogParts"/>; null for the output.</summary>
+    public string? Part { get; init; }
+
     /// <summary>How far back to start if there is no filter.</summary>
     public int RecentLines { get; init; } = AppLogQuery.LimitMax;
 
@@ -59,7 +62,7 @@ sealed class AppLogReader(CliContext context, AdminClient admin, Printer print, 
     {
         var isFiltered = (SinceSeconds, CallId, Grep, _cursor) is not (null, null, null, null);
         var route = app.Length == 0 ? LogRoutes.Search : AppCallRoutes.ReadLog.With(AppRoutes.App, app)
-            .With(AppCallRoutes.Call, CallId).With(AppProcessRoutes.Service, Service);
+            .With(AppCallRoutes.Call, CallId).With(AppProcessRoutes.Service, Service).With(AppCallRoutes.Part, Part);
         return route.With(AppCallRoutes.Seconds, SinceSeconds).With(AppCallRoutes.Until, Until)
             .With(AppCallRoutes.Grep, Grep).With(AppCallRoutes.Cursor, _cursor)
             .With(AppCallRoutes.Limit, isFiltered ? AppLogQuery.LimitMax : RecentLines);

@@ -7,7 +7,7 @@ namespace QuilActors.Cli.Apps;
 static class LogsVerb
 {
     public static Command Build(CliContext context)
-        => Build(context, "logs", "Print an app's log from all nodes", isOfApp: true);
+        => Build(context, "logs", "Print an app's output and requests from all nodes", isOfApp: true);
 
     public static Command BuildForNodes(CliContext context)
         => Build(context, "search", "Print the last week's warnings and errors of all members", isOfApp: false);
@@ -25,6 +25,9 @@ static class LogsVerb
         var count = NumberOption.Of(
             "--count", "otherwise, about how many recent lines", 1, AppLogQuery.LimitMax, 100, "-n");
         var service = ServiceVerbs.Option("only the lines of this service, process type or instance");
+        var only = new Option<string?>("--only")
+        { Description = "only the app's own output, its requests, or the slow and failed ones" };
+        only.AcceptOnlyFromAmong(LogParts.Output, LogParts.Requests, LogParts.Problems);
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
             var log = new AppLogReader(context, admin, print, isOfApp ? parsed.GetValue(app)! : "")
@@ -34,6 +37,7 @@ static class LogsVerb
                 Grep = parsed.GetValue(grep),
                 CallId = parsed.GetValue(call),
                 Service = parsed.GetValue(service),
+                Part = parsed.GetValue(only) ?? LogParts.All,
                 RecentLines = parsed.GetValue(count),
             };
             if (parsed.GetValue(follow))
@@ -44,6 +48,7 @@ static class LogsVerb
             await log.PrintAllAsync(cancel);
             if (log.LinesRead == 0 && print.IsTable)
                 context.Say(parsed, "no lines; the members keep those of seven days, within a size limit");
-        }, isOfApp ? [app, follow, since, until, grep, call, count, service] : [follow, since, until, grep, count]);
+        }, isOfApp ? [app, follow, since, until, grep, call, count, service, only]
+            : [follow, since, until, grep, count]);
     }
 }

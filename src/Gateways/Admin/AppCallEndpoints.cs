@@ -6,6 +6,7 @@ using QuilActors.Actors.Logs;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -38,13 +39,25 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         var build = AdminCaller.Of(http).Build;
         if (build is not null)
             query = new(name) { Cursor = query.Cursor, Limit = query.Limit };
+        var parts = build is null ? PartsOf(http.OptionalText(AppCallRoutes.Part), query) : null;
         var page = context.Actors.Logs is { } archive
-            ? await new LogQueries(archive).ReadLinesAsync(serial, query)
+            ? await new LogQueries(archive).ReadLinesAsync(serial, query, parts)
             : await apps.Client.ReadLogsAsync(query, http.RequestAborted);
         // A service of a failed deploy has lines, although the app does not have it.
         if (query is { Service: { } service, Cursor: null } && page is { Lines: [], HasMore: false })
             ServiceTargets.Require(service, ServiceTargets.SourcesOf(await AppRequests.FindAsync(context, http, apps)));
         return build is null ? AppViews.LogOf(page) : await ReleaseLinesAsync(apps, build, AppViews.LogOf(page), http);
+    }
+
+    /// <returns>Null for only the output.</returns>
+    LogPart[]? PartsOf(string? name, AppLogQuery query)
+    {
+        var (parts, isOfOutput) = (LogParts.Named(name), (query.Service ?? query.CallId) is not null);
+        if (!isOfOutput && context.Actors.Logs is { HasRequests: true })
+            return parts;
+        return parts.Contains(LogPart.Output) ? null : throw (isOfOutput
+            ? new Refusal(Refusal.Invalid, "a request belongs to no service or call; search for its text with --grep")
+            : TableTransaction.LevelTooLow(ChainLevel.Defaults, "the log of requests"));
     }
 
     /// <summary>A build reads only what the release command of its own version has printed.</summary>

@@ -28,7 +28,8 @@ static class AppViews
 
     public static AppLogPageView LogOf(AppLogPage page) => new(
         [.. page.Lines.Select(static line => new AppLogLineView(
-            Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version, line.Text, line.Outcome))],
+            Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version, line.Text, line.Outcome)
+        { Part = line.Part == LogPart.Output ? null : LogParts.NameOf(line.Part) })],
         page.Cursor, page.HasMore, page.Unreachable);
 
     static AppVersionView VersionOf(AppVersionRow version) => new(version.Number,

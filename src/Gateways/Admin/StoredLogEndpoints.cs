@@ -42,12 +42,12 @@ sealed class StoredLogEndpoints(AdminContext context) : ICommandPalette
         var app = await AppRequests.FindAsync(context, http, apps);
         // The members store a minute's samples a few seconds after its end.
         var first = ((Archive.Now - 5_000) / TimeSpan.MillisecondsPerMinute) - minutes;
-        var since = first * TimeSpan.MillisecondsPerMinute;
-        var samples = await new LogQueries(Archive).ReadSamplesAsync(app.Serial, since);
+        var periods = new MetricPeriods(first, minutes);
+        var metrics = await new LogQueries(Archive).ReadMetricsAsync(app.Serial, periods);
         var marks = NetworkEvents.NewestFirst((await AlertEndpoints.ReadAsync(context)).Table)
             .Where(static one => one.Kind is NetworkEvent.Deploy or NetworkEvent.AppFailover)
-            .TakeWhile(one => one.Time >= since).Where(one => one.Subject == app.Name).Take(MarksMax)
+            .TakeWhile(one => one.Time >= periods.Since).Where(one => one.Subject == app.Name).Take(MarksMax)
             .Select(static one => new AppMarkView(Instant.FromUnixMilliseconds(one.Time), one.Kind));
-        return AppMetricsView.Of(samples, first, minutes) with { Marks = [.. marks.Reverse()] };
+        return metrics with { Marks = [.. marks.Reverse()] };
     }
 }

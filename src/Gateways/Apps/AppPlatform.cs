@@ -72,6 +72,9 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
 
     public AppsClient Client => field ?? Create(ref field, () => new AppsClient(node.Os, ports));
 
+    /// <inheritdoc cref="AppsClient.Requests"/>
+    public RequestLog? Requests => ports.Directory.Count > 0 ? Client.Requests : null;
+
     public AppFiles Files => field ?? Create(ref field, () => new AppFiles(node.Files, Buffers, node.Time));
 
     public IAppArchives Archives => field ?? Create(ref field, () => new AppArchives(Files));

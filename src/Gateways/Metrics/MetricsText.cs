@@ -19,7 +19,9 @@ sealed class MetricsText : IDisposable
     readonly Lock _writing = new();
     readonly Lock _lock = new();
     readonly SortedDictionary<string, Family> _families = new(StringComparer.Ordinal);
-    readonly List<(string Name, string Help, Func<BucketCounts?> Read)> _histograms = [];
+    readonly List<(string Name, string Help, Func<IEnumerable<(string Labels, BucketCounts Counts)>?> Read)>
+        _histograms = [];
+
     readonly MeterListener _listener = new();
     ulong _overflow;
     long _round;
@@ -45,7 +47,19 @@ sealed class MetricsText : IDisposable
     public void AddHistogram(string name, string help, Func<BucketCounts?> read)
     {
         lock (_lock)
-            _histograms.Add((name, help, read));
+            _histograms.Add((name, help, () => read() is { } counts ? [("", counts)] : null));
+    }
+
+    /// <summary>The same with one histogram for each value of a label. All have the same limits.</summary>
+    public void AddHistograms(
+        string name, string help, string label, Func<IEnumerable<(string Value, BucketCounts Counts)>?> read)
+    {
+        lock (_lock)
+        {
+            _histograms.Add((name, help, () => read()?.Index().GroupBy(
+                one => Labels([new(label, one.Item.Value)], other: one.Index >= SeriesMax),
+                static one => one.Item.Counts, static (labels, all) => (labels, all.Aggregate(BucketCounts.Add)))));
+        }
     }
 
     public string Write()
@@ -71,10 +85,11 @@ sealed class MetricsText : IDisposable
             }
             foreach (var (name, help, read) in _histograms)
             {
-                if (read() is not { } counts)
+                if (read() is not { } series)
                     continue;
                 Head(text, name, "histogram", help);
-                Buckets(text, name, "", counts);
+                foreach (var (labels, counts) in series)
+                    Buckets(text, name, labels, counts);
             }
             text.Append("# HELP quil_metrics_overflow_total Measurements over the series limit.\n")
                 .Append("# TYPE quil_metrics_overflow_total counter\n")

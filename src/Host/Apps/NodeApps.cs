@@ -44,6 +44,7 @@ sealed class NodeApps : IAsyncDisposable
         Ports = new AppPorts(deferred, deferred, deferred)
         {
             Slots = settings.Apps.Slots,
+            LogsRequests = settings.Logs.HasRequests,
             JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
             Tasks = new(() => _taskRunner.Value.Tasks),
             Processes = new(() => _machine.Processes(deferred, deferred)),

@@ -54,6 +54,8 @@ sealed record NodeSettings(
 
     internal TracingSettings? Tracing { get; init; }
 
+    internal LogSettings Logs { get; init; } = new();
+
     internal QueueQuotas Queues { get; init; } = QueueQuotas.Default;
 
     internal AuditSettings Audit { get; init; } = new();

@@ -72,6 +72,7 @@ static class SettingsLoader
             Audit = AuditReader.Read(quil.Child("audit")),
             Dns = DnsSettings.Read(quil.Child("dns")),
             Tracing = TracingSettings.Read(quil.Child("tracing")),
+            Logs = LogSettings.Read(quil.Child("logs")),
             Encryption = EncryptionSettings.Read(quil.Child("encryption")),
             Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),

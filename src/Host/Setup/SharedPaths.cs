@@ -23,6 +23,7 @@ static class SharedPaths
         ("gateway", "region signature-v2 domain trusted-proxies"),
         ("hg.query", "time rows result-rows memory text regex at-once"),
         ("journal", "keep"),
+        ("logs", "requests endpoint protocol"),
         ("mix", "run awake link-rate round timeout slots layers dealers redundancy low-redundancy"),
         ("mqtt", "origins subscriptions-max"),
         ("node", "log-level"),

@@ -138,7 +138,12 @@ sealed record AppChangeView(
 /// <param name="Time">When the call ended.</param>
 /// <param name="CallId">Empty for a line that belongs to no call.</param>
 /// <param name="Outcome">Only in the last line of a call: Ok or an error code.</param>
-sealed record AppLogLineView(Instant Time, string Node, string CallId, int Version, string Text, string? Outcome);
+sealed record AppLogLineView(Instant Time, string Node, string CallId, int Version, string Text, string? Outcome)
+{
+    /// <summary>Only in the line of a request: <c>problems</c> if it was slow or has failed, otherwise <c>requests</c>.
+    /// </summary>
+    public string? Part { get; init; }
+}
 
 /// <summary>The merged log lines of all members, oldest first.</summary>
 /// <param name="Cursor">Selects the lines that follow these.</param>

@@ -51,6 +51,9 @@ sealed record HealthFacts
     /// <summary>Why logs cannot be stored; null if they can.</summary>
     public string? LogProblem { get; init; }
 
+    /// <summary>Why lines wait for the collector; null if none do.</summary>
+    public string? LogExportProblem { get; init; }
+
     /// <summary>Channels that do not work, and failures of the DNS hook.</summary>
     public IReadOnlyList<HealthIssue> AlertIssues { get; init; } = [];
 

@@ -108,6 +108,8 @@ static class HealthModel
             yield return issue;
         if (facts.LogProblem is { } unstored)
             yield return Warning(Logs, $"logs cannot be stored: {unstored}", "check this machine's disk; " + SeeLog);
+        else if (facts.LogExportProblem is { } unsent)
+            yield return Warning(Logs, unsent, "check the collector and quil.logs.endpoint within an hour");
         if (facts.AuditProblem is { } unwritten)
             yield return Warning(Audit, unwritten, "check the disk space and the other members; " + SeeLog);
         foreach (var issue in facts.SettingsIssues.Concat(facts.AlertIssues))

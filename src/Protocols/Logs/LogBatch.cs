@@ -6,7 +6,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Logs;
 
-enum SeriesKind : byte { Lines, Samples }
+/// <summary>The last three need <c>ChainLevel.Defaults</c>.</summary>
+enum SeriesKind : byte { Lines, Samples, Requests, Problems, RequestSummaries }
 
 /// <summary>Names what one member has recorded of one app.</summary>
 /// <param name="App">Its serial, or <see cref="Node"/>.</param>
@@ -14,9 +15,16 @@ readonly record struct SeriesId(Bytes32 Author, long App, SeriesKind Kind)
 {
     /// <summary>Stands for the member's own warnings.</summary>
     public const long Node = 0;
+
+    public static SeriesKind KindOf(LogPart part) => part switch
+    {
+        LogPart.Requests => SeriesKind.Requests,
+        LogPart.Problems => SeriesKind.Problems,
+        _ => SeriesKind.Lines,
+    };
 }
 
-/// <summary>A row of a stored log: the lines of one flush, or one sample.</summary>
+/// <summary>A row of a stored log: the lines of one flush, one sample, or one summary of requests.</summary>
 /// <param name="Node">The author's name, which outlasts its membership.</param>
 /// <param name="Sequence">That of its last entry. It rises within a series, also across restarts.</param>
 /// <param name="Time">That of its last entry, in milliseconds since 1970.</param>
@@ -42,14 +50,14 @@ sealed record LogBatch(SeriesId Series, string Node, long Sequence, long Time, b
             foreach (var entry in entries)
                 WriteEntry(writer, entry);
         });
-        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(plain.Length)];
-        BrotliEncoder.TryCompress(plain, packed, out var length, Quality, WindowBits);
-        return new(series, node, entries[^1].Sequence, entries[^1].Time, Fields.Join(writer =>
-        {
-            writer.Count(plain.Length);
-            writer.Raw(packed.AsSpan(0, length));
-        }));
+        return new(series, node, entries[^1].Sequence, entries[^1].Time, Compress(plain));
     }
+
+    public static byte[] PayloadOf(RequestSummary summary) => Compress(Canonical.ToArray(summary));
+
+    /// <returns>Null if the payload is damaged.</returns>
+    public static RequestSummary? SummaryIn(byte[] payload)
+        => Canonical.TryRead<RequestSummary>(Decompress(payload), out var summary) ? summary : null;
 
     public static LogBatch Read(ref CanonicalReader reader) => new(
         new(reader.B32(), reader.I64(), (SeriesKind)reader.U8()), reader.Text(NameBytesMax), reader.I64(), reader.I64(),
@@ -71,13 +79,28 @@ sealed record LogBatch(SeriesId Series, string Node, long Sequence, long Time, b
     /// <summary>Empty if the payload is damaged.</summary>
     public AppLogEntry[] Entries()
     {
-        var packed = new CanonicalReader(Payload);
-        var plain = new byte[Math.Min(packed.U32(), PlainBytesMax)];
-        if (!BrotliDecoder.TryDecompress(packed.Raw(packed.Remaining), plain, out _))
-            return [];
-        var reader = new CanonicalReader(plain);
+        var reader = new CanonicalReader(Decompress(Payload));
         var entries = reader.List(PlainBytesMax, 2 * sizeof(long), ReadEntry);
         return reader.Complete ? entries : [];
+    }
+
+    static byte[] Compress(byte[] plain)
+    {
+        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(plain.Length)];
+        BrotliEncoder.TryCompress(plain, packed, out var length, Quality, WindowBits);
+        return Fields.Join(writer =>
+        {
+            writer.Count(plain.Length);
+            writer.Raw(packed.AsSpan(0, length));
+        });
+    }
+
+    /// <returns>Empty if the payload is damaged.</returns>
+    static byte[] Decompress(byte[] payload)
+    {
+        var packed = new CanonicalReader(payload);
+        var plain = new byte[Math.Min(packed.U32(), PlainBytesMax)];
+        return BrotliDecoder.TryDecompress(packed.Raw(packed.Remaining), plain, out _) ? plain : [];
     }
 
     static void WriteEntry(CanonicalWriter writer, AppLogEntry entry)

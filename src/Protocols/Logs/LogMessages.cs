@@ -9,6 +9,7 @@ namespace QuilActors.Protocols.Logs;
 [JsonDerivedType(typeof(Find), "find")]
 [JsonDerivedType(typeof(ReadLines), "lines")]
 [JsonDerivedType(typeof(ReadSamples), "samples")]
+[JsonDerivedType(typeof(ReadSummaries), "summaries")]
 abstract record ArchiveRequest
 {
     /// <summary>Appends to the copies of the sender's series. Answer: the ranges of all those copies.</summary>
@@ -20,6 +21,9 @@ abstract record ArchiveRequest
     public sealed record ReadLines(SeriesId Series, AppLogQuery Query, long? Position) : ArchiveRequest;
 
     public sealed record ReadSamples(SeriesId Series, long Since) : ArchiveRequest;
+
+    /// <summary>Answer: the sum of each period that has requests, so that a week fits into a message.</summary>
+    public sealed record ReadSummaries(SeriesId Series, MetricPeriods Periods) : ArchiveRequest;
 }
 
 /// <param name="After">Where the sender believes the copy to end. Otherwise the batches would leave a gap.</param>
@@ -30,7 +34,9 @@ sealed record LogAppend(SeriesId Series, long After, LogBatch[] Batches);
 /// <param name="Last">The sequence number of its last batch.</param>
 sealed record SeriesRange(SeriesId Series, string Node, long Bytes, long Last);
 
-sealed record ArchiveResponse(SeriesRange[]? Ranges = null, AppLogSlice? Lines = null, AppSample[]? Samples = null);
+/// <param name="Summaries">See <see cref="LogBatch.SummaryIn"/>.</param>
+sealed record ArchiveResponse(
+    SeriesRange[]? Ranges = null, AppLogSlice? Lines = null, AppSample[]? Samples = null, byte[][]? Summaries = null);
 
 [JsonSourceGenerationOptions(
     IgnoreReadOnlyProperties = true, UseStringEnumConverter = true, RespectNullableAnnotations = true,

@@ -1,8 +1,8 @@
 namespace QuilActors.Protocols.Logs;
 
 /// <summary>How much of the logs one member keeps, including its copies.</summary>
-/// <param name="AppBytesMax">For the lines of one app, or for the nodes' warnings.</param>
-/// <param name="BytesMax">For all lines and samples.</param>
+/// <param name="AppBytesMax">For each kind of series of one app, or for the nodes' warnings.</param>
+/// <param name="BytesMax">For all output and samples. Requests have half as much in addition.</param>
 sealed record LogRetention(long AppBytesMax = 32 << 20, long BytesMax = 512 << 20)
 {
     public const long KeepMs = 7 * TimeSpan.MillisecondsPerDay;
@@ -15,9 +15,11 @@ sealed record LogRetention(long AppBytesMax = 32 << 20, long BytesMax = 512 << 2
     public Dictionary<SeriesId, long> Allot(IEnumerable<(SeriesId Id, long Bytes)> stored)
     {
         var sizes = stored.ToDictionary();
-        foreach (var app in sizes.Keys.Where(static id => id.Kind == SeriesKind.Lines).ToLookup(static id => id.App))
+        var limited = sizes.Keys.Where(static id => id.Kind != SeriesKind.Samples);
+        foreach (var app in limited.ToLookup(static id => (id.App, id.Kind)))
             Shrink(sizes, [.. app], AppBytesMax);
-        Shrink(sizes, [.. sizes.Keys], BytesMax);
+        foreach (var all in sizes.Keys.ToLookup(static id => id.Kind is SeriesKind.Lines or SeriesKind.Samples))
+            Shrink(sizes, [.. all], all.Key ? BytesMax : BytesMax / 2);
         return sizes;
     }
 

@@ -20,6 +20,11 @@ static class AppCallRoutes
 
     public static readonly RouteParameter Call = new("call", "Only the lines of this call.");
 
+    public static readonly RouteParameter Part = new("part",
+        "The app's own `output`, which is the default, its `requests`, only the slow and failed ones (`problems`), or "
+        + "`all` lines.")
+    { Values = [LogParts.Output, LogParts.Requests, LogParts.Problems, LogParts.All] };
+
     public static readonly RouteParameter Cursor = new(
         "cursor", "From the previous page. Without a cursor or a filter, the page has the newest lines.");
 
@@ -38,13 +43,13 @@ static class AppCallRoutes
         "GET apps/{app}/logs", "Read an app's log from all members", AppViewJson.Default)
     {
         Commands = "quil app logs",
-        Parameters = [AppRoutes.App, Seconds, Until, Grep, Call, AppProcessRoutes.Service, Cursor, Limit],
+        Parameters = [AppRoutes.App, Seconds, Until, Grep, Call, AppProcessRoutes.Service, Part, Cursor, Limit],
         Right = AdminRight.ReadOrDeploy,
     };
 
     public static readonly AdminRoute<AppMetricsView> ReadMetrics = new(
-        "GET apps/{app}/metrics", "Read an app's use of the last week", AppMetricsJson.Default)
-    { Parameters = [AppRoutes.App, Minutes], Right = AdminRight.ReadOrDeploy };
+        "GET apps/{app}/metrics", "Read an app's use, percentiles and slowest paths", AppMetricsJson.Default)
+    { Commands = "quil app metrics", Parameters = [AppRoutes.App, Minutes], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<AppInvocationView> Invoke = new(
         "POST apps/{app}/invoke", "Call an app's code", AppViewJson.Default)

@@ -183,7 +183,7 @@ public sealed class AppInvokerTests : VirtualTest
         listener.SetMeasurementEventCallback<long>(
             (_, value, tags, _) => series.Add($"{tags[0].Value} {tags[1].Value} {value}"));
         listener.Start();
-        AppMetrics.Register(meter, _activity);
+        AppMetrics.Register(meter, _activity, () => { });
         Invoke(Request);
         ProblemAfter(CallOutcome.Trap, 2, Second);
         listener.RecordObservableInstruments();

@@ -80,6 +80,7 @@ static class BinaryFormats
         ["holder.payouts"] = Of(bytes => PayoutLog.Decode(bytes), log => log.Encode()),
         ["logs.lines"] = Of(bytes => new LogBatch(default, "", 0, 0, bytes).Entries(),
             entries => LogBatch.Of(default, "", entries).Payload, isExact: false),
+        ["logs.requests"] = Of(bytes => LogBatch.SummaryIn(bytes), LogBatch.PayloadOf, isExact: false),
         ["logs.sample"] = Of(bytes => new { Sample = AppSample.Decode(bytes) }, read => read.Sample!.Value.Encode()),
         ["market.deal"] = OfFields(ChainDeal.Read, deal => deal.Write),
         ["market.escrow"] = OfFields(Escrow.Read, escrow => escrow.Write),

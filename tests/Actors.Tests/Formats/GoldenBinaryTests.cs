@@ -39,6 +39,7 @@ public sealed class GoldenBinaryTests
             new(default) { RentEarned = 2, EmissionEarned = 7, Vouchers = new(3, 4, 0, 0, 0, 0) }, null,
             [new(default, default, 0, 0, 0) { Challenge = new(6, default, default, default, true) }], [])
         { Validator = new(default, default, []) { Pay = new() { ForVotes = new(0, 5) } } }, MarketTerms.Devnet)),
+        ("logs.requests", new RequestSummary(1, 2, 3, 4, [5, 0, 6], [new("GET /:id", 7, 8, 9, 10)])),
         ("logs.sample", new AppSample(1, 2, 3, 4, 5, 6, 7, 8).Encode()),
         ("app.object-list", CompressedList.Encode([new("db/a", 2, false), new("db/b", 3, true)])),
         ("app.object-list/2", Protocols.Services.Apps.ObjectList.EncodePlain([new("db/a", 2, true)])),

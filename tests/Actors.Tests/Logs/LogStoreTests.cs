@@ -63,6 +63,20 @@ public sealed class LogStoreTests
     }
 
     [Fact]
+    public void Floods_of_requests_displace_neither_the_output_nor_the_problems()
+    {
+        (SeriesKind Kind, long Bytes)[] ofApp =
+            [(SeriesKind.Lines, 60), (SeriesKind.Requests, 900), (SeriesKind.Problems, 10)];
+        var sizes = Enumerable.Range(1, 4)
+            .SelectMany(_ => ofApp, (app, one) => (Shop with { App = app, Kind = one.Kind }, one.Bytes));
+
+        var allotted = new LogRetention(AppBytesMax: 64, BytesMax: 256).Allot(sizes);
+
+        Assert.Equal([(SeriesKind.Lines, 60), (SeriesKind.Requests, 18), (SeriesKind.Problems, 10)],
+            allotted.Select(one => (one.Key.Kind, one.Value)).Distinct());
+    }
+
+    [Fact]
     public async Task A_year_with_a_new_app_each_day_keeps_a_week_in_a_few_streams()
     {
         for (var hour = 24; hour <= 365 * 24; hour += 6)
@@ -98,7 +112,7 @@ public sealed class LogStoreTests
     {
         var busy = default(AppSample).WithRequest(isError: true, TimeSpan.FromMilliseconds(30))
             .WithRequest(isError: false, duration: null).WithUsage(TimeSpan.FromSeconds(30), 100);
-        var view = AppMetricsView.Of([busy, busy, busy with { Minute = 1 }], first: 0, minutes: 720);
+        var view = AppMetricsView.Of([busy, busy, busy with { Minute = 1 }], summaries: null, new(0, 720));
         Assert.Equal(new(Instant.FromUnixMilliseconds(0), 0.75, 200, 3, 1.5, 30, 30), view.Points[0]);
         Assert.Null(view.Points[1].MeanMilliseconds);
     }

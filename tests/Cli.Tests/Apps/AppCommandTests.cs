@@ -19,6 +19,11 @@ public sealed class AppCommandTests(RunningNetwork network)
         var call = await app.CommandAsync("logs", "--call", response.Headers.GetValues("x-quil-call").Single());
         Assert.Equal(["", "Ok"], call["items"]!.AsArray().Select(line => $"{line!["outcome"]}"));
         Assert.Single((await app.CommandAsync("logs", "--grep", "greeting WORLD"))["items"]!.AsArray());
+        var id = response.Headers.GetValues("X-Request-Id").Single();
+        Assert.Matches($@"n3 \[request] GET / status=200 duration=\S+ wait=\S+ client=127.0.0.1 \S+ id={id} call=",
+            await app.WaitForLogAsync(id));
+        Assert.DoesNotContain(id, await app.LogsAsync("--only", "output"), StringComparison.Ordinal);
+        Assert.Matches(@"(?s)requests +1, .*p99 +\d.* GET /\s", await network.MustAsync("app", "metrics", app.Name));
         Assert.Empty((await app.CommandAsync("logs", "--until", "1d"))["items"]!.AsArray());
         Assert.Contains("version 1 of the app cli-new", await network.MustAsync("events", "ls", "--subject", app.Name));
         Assert.Equal("ok\n", await app.GetAsync("/.quil/ready"));

@@ -29,6 +29,7 @@ public sealed class HostedAppTests(RunningNetwork network)
         Assert.Equal(("a", "a b"), (await app.GetAsync("/a"), await app.GetAsync("/b", node: 1)));
         Assert.Equal((host, "a b"), (await PrimaryOfAsync(app), await NotesApp.ReadAsync(app)));
         await app.WaitForLogAsync("it starts");
+        Assert.Matches($"GET /b status=200 .* server={host} id=", await app.WaitForLogAsync("[request] GET /b "));
         Assert.Matches("(?s)ready.*single.*hosted", await network.MustAsync("status", "--home", hosts.HomeOf(host)));
         await AssertReachesListedAddressAsync(app);
 

@@ -14,15 +14,13 @@ sealed record OtlpSpan(
            select new OtlpSpan(
                node, Hex(span, 1), Hex(span, 2), Hex(span, 4), Field(span, 5).ToStringUtf8(), AttributesOf(span, 9));
 
-    static Dictionary<string, string> AttributesOf(ByteString message, int number) => Fields(message, number)
+    public static Dictionary<string, string> AttributesOf(ByteString message, int number) => Fields(message, number)
         .ToDictionary(pair => Field(pair, 1).ToStringUtf8(), pair => Field(Field(pair, 2), 1).ToStringUtf8());
 
-    static string Hex(ByteString message, int number) => Convert.ToHexStringLower(Field(message, number).Span);
-
-    static ByteString Field(ByteString message, int number)
+    public static ByteString Field(ByteString message, int number)
         => Fields(message, number).SingleOrDefault(ByteString.Empty);
 
-    static IEnumerable<ByteString> Fields(ByteString message, int number)
+    public static IEnumerable<ByteString> Fields(ByteString message, int number)
     {
         using var input = message.CreateCodedInput();
         while (input.ReadTag() is var tag and not 0)
@@ -33,4 +31,6 @@ sealed record OtlpSpan(
                 input.SkipLastField();
         }
     }
+
+    static string Hex(ByteString message, int number) => Convert.ToHexStringLower(Field(message, number).Span);
 }

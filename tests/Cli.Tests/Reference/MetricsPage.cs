@@ -65,7 +65,8 @@ static partial class MetricsPage
         _ = new GatewayMetrics(meter);
         _ = new VdfMetrics(meter);
         _ = new MixMetrics(meter);
-        AppMetrics.Register(meter, new AppActivity(node.System, new(null!, null!, null!)));
+        AppMetrics.Register(meter, new AppActivity(node.System, new(null!, null!, null!)), () => { });
+        RequestMetrics.Register(meter, text, () => []);
         ProcessMetrics.Register(meter, new LocalApps(node.System, new(null!), null!));
         ProcessMetrics.Register(meter, new TcpConnections());
         new HostRoster(node.System, "n1").RegisterMetrics(meter);

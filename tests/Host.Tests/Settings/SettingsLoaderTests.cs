@@ -255,7 +255,7 @@ public sealed class SettingsLoaderTests : IDisposable
         [
             "encryption", "queues", "files.scrub", "gateway.domain", "gateway.region", "gateway.signature-v2",
             "gateway.trusted-proxies", "mqtt.subscriptions-max", "p2p.relay", "acme", "admin.tls-listen", "audit",
-            "tracing", "validator", "admin.trust-network-tokens", "dns", "builds", "host",
+            "tracing", "validator", "admin.trust-network-tokens", "dns", "builds", "host", "logs",
         ];
         Assert.Equal(
             Properties(typeof(NodeSettings), "")

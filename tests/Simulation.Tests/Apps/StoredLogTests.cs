@@ -1,6 +1,8 @@
 using System.Text.Json;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Logs;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Logs;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -84,6 +86,42 @@ public sealed class StoredLogTests : ProcessTest
         Assert.Equal("[warning] b: x", TextOf(Net.Await(() => QueriesAt(1).ReadLinesAsync(SeriesId.Node, new("")))));
     }
 
+    [Fact]
+    public void Requests_of_all_servers_add_up_at_once_and_outlast_their_server()
+    {
+        var first = ViewOf(0).Actors.Logs!.Now / TimeSpan.MillisecondsPerMinute;
+        var other = Net.Ask<AppRuntime>(new GetAppRuntime(HasApp: true), 1);
+        Serve(Runtime, _app, "/orders/1", 3_000);
+        Serve(other, _app, "/orders/2", 10);
+        Assert.Equal(new("GET /orders/:id", 2, 0, 1_505, 3_000), Assert.Single(Metrics().Totals!.Paths));
+
+        Net.Run(65);
+        Serve(other, _app, "/", 10);
+        Assert.Equal(3, Metrics().Totals!.Requests);
+        World.Nodes[0].Crash(CrashMode.WipeDisk);
+
+        var metrics = Metrics();
+        Assert.True(metrics.Totals is { Requests: 3, Latency: { P50: > 9 and < 11, P99: 3_000 } });
+        Assert.Single(metrics.Unreachable);
+        Assert.Equal(3_000, metrics.Points.Max(point => point.Latency?.Max));
+        Assert.Equal(["/orders/1"], PathsOf(LogParts.Problems));
+        Assert.Equal(["/", "/orders/1", "/orders/2"], PathsOf(LogParts.All).Order(StringComparer.Ordinal));
+        Assert.Empty(PathsOf(LogParts.Output));
+
+        AppMetricsView Metrics() => Net.Await(() => QueriesAt(2).ReadMetricsAsync(_app.Serial, new(first - 720, 722)));
+
+        IEnumerable<string> PathsOf(string part) => Net.Await(() => QueriesAt(2).ReadLinesAsync(
+            _app.Serial, new(App) { Grep = "status=" }, LogParts.Named(part)))
+            .Lines.Select(one => one.Text.Split(' ')[2]);
+    }
+
+    static void Serve(AppRuntime runtime, DeployedApp app, string path, int milliseconds)
+    {
+        var request = new EndedRequest("GET", path, 200, false, default, TimeSpan.FromMilliseconds(milliseconds));
+        var part = runtime.Requests.Count(app, request)!.Value;
+        runtime.Requests.Write(app, part, new(request, request.Latency, "id", null, ""));
+    }
+
     static string TextOf(AppLogPage page) => string.Join(", ", page.Lines.Select(line => line.Text));
 
     HouseView ViewOf(int node) => (HouseView)World.Nodes[node].View!;
@@ -94,4 +132,20 @@ public sealed class StoredLogTests : ProcessTest
 
     AppLogPage Read(int node, string? cursor = null)
         => Net.Await(() => QueriesAt(node).ReadLinesAsync(_app.Serial, new(App) { Grep = "line ", Cursor = cursor }));
+
+    public sealed class BeforeTheUpgradeIsFinished() : ProcessTest(new() { Logs = new(), Level = ChainLevel.Floor })
+    {
+        [Fact]
+        public void No_member_stores_a_series_that_another_may_not_know()
+        {
+            RollOut(Deploy(Web));
+            Serve(Runtime, Live, "/", 3_000);
+            Net.Run(65);
+
+            var archive = ((HouseView)World.Nodes[0].View!).Actors.Logs!;
+            Assert.Equal([SeriesKind.Lines, SeriesKind.Samples],
+                archive.Store.Streams.Keys.Select(id => id.Kind).Append(SeriesKind.Lines).Distinct().Order());
+            Assert.Null(Net.Await(() => new LogQueries(archive).ReadMetricsAsync(Live.Serial, new(0, 1))).Totals);
+        }
+    }
 }

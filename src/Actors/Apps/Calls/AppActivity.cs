@@ -64,10 +64,19 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
     {
         lock (_lock)
         {
-            var hosts = CountersOf(app).Hosts;
-            var before = hosts.GetValueOrDefault(host);
-            hosts[host] = (HostAnswers.Bytes(before.Processor + processor), Math.Max(before.Memory, memoryBytes));
+            var counters = CountersOf(app);
+            var before = counters.Hosts.GetValueOrDefault(host);
+            var sum = HostAnswers.Bytes(before.Processor + processor);
+            counters.Hosts[host] = (sum, Math.Max(before.Memory, memoryBytes));
+            counters.ProcessorSeconds += (sum - before.Processor) / 1e6;
         }
+    }
+
+    /// <summary>Adds what the app's processes use on this node to the next sample.</summary>
+    public void RecordUsage(long serial, string app, TimeSpan processor, long memoryBytes)
+    {
+        lock (_lock)
+            CountersOf(serial, app).Use(processor, memoryBytes);
     }
 
     public void Record(InvokeApp request, AppCallResult call, int? status)
@@ -83,7 +92,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
             counters.Fuel += result.FuelUsed;
             if (request.App.Manifest.Process is not null)
                 return;
-            counters.Sample = counters.Sample.WithUsage(call.Duration, result.MemoryBytes);
+            counters.Use(call.Duration, result.MemoryBytes);
             _runner.OnResult(result, now - call.Duration, now);
         }
     }
@@ -99,7 +108,7 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
         }
     }
 
-    /// <summary>Counts a response of a process app as a call. The log is left to the app's own output.</summary>
+    /// <summary>Counts a response of a process app as a call. Its line is in the <see cref="RequestLog"/>.</summary>
     public void RecordProxied(DeployedApp app, int status, TimeSpan duration)
     {
         var outcome = new CallSummary("", CallOutcome.Ok, "", duration, 0, 0, status).OutcomeName;
@@ -107,31 +116,43 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
             CountersOf(app).Add(outcome, status, duration);
     }
 
-    /// <summary>What the apps have served since the last call, by serial.</summary>
+    /// <summary>What the apps have served and used since the last call, by serial.</summary>
     public Dictionary<long, AppSample> TakeSamples()
     {
         var samples = new Dictionary<long, AppSample>();
         lock (_lock)
         {
-            foreach (var (serial, counters) in _counters.Where(static one => one.Value.Sample.Requests > 0))
-                (samples[serial], counters.Sample) = (counters.Sample, default);
-            foreach (var (serial, counters) in _counters.Where(static one => one.Value.Hosts.Count > 0))
+            foreach (var (serial, counters) in _counters)
             {
-                var used = counters.Hosts.Values;
-                var processor = TimeSpan.FromMicroseconds(used.Sum(static one => one.Processor));
-                samples[serial] = samples.GetValueOrDefault(serial).WithUsage(processor, used.Sum(one => one.Memory));
+                if (counters.NextSample() is { } sample)
+                    samples[serial] = sample;
+                counters.Sample = default;
                 counters.Hosts.Clear();
             }
         }
         return samples;
     }
 
+    /// <summary>What <see cref="TakeSamples"/> would return for an app now.</summary>
+    public AppSample? PeekSample(long serial)
+    {
+        lock (_lock)
+            return _counters.GetValueOrDefault(serial)?.NextSample();
+    }
+
+    /// <summary>Since this node started.</summary>
+    public List<(string App, double Seconds)> ProcessorTimes()
+    {
+        lock (_lock)
+            return [.. OfExistingApps().Select(static one => (one.App, one.ProcessorSeconds))];
+    }
+
     public List<(string App, int Status, long Count)> Responses()
     {
         lock (_lock)
         {
-            return [.. _counters.Where(one => _directory.Find(one.Value.App)?.Serial == one.Key).SelectMany(
-                one => one.Value.Statuses.Select(status => (one.Value.App, status.Key, status.Value)))];
+            return [.. OfExistingApps().SelectMany(
+                static one => one.Statuses.Select(status => (one.App, status.Key, status.Value)))];
         }
     }
 
@@ -181,8 +202,13 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 
     static string Cut(string text, int charsMax) => text.Length > charsMax ? text[..charsMax] + "..." : text;
 
-    Counters CountersOf(DeployedApp app)
-        => _counters.GetValueOrDefault(app.Serial) ?? (_counters[app.Serial] = new Counters(app.Name));
+    Counters CountersOf(DeployedApp app) => CountersOf(app.Serial, app.Name);
+
+    Counters CountersOf(long serial, string app)
+        => _counters.GetValueOrDefault(serial) ?? (_counters[serial] = new(app));
+
+    IEnumerable<Counters> OfExistingApps()
+        => _counters.Where(one => _directory.Find(one.Value.App)?.Serial == one.Key).Select(static one => one.Value);
 
     AppUsage UsageOf(DeployedApp app)
     {
@@ -214,7 +240,20 @@ sealed class AppActivity(ActorSystem system, AppPorts ports)
 
         public TimeSpan Time { get; private set; }
 
+        public double ProcessorSeconds { get; set; }
+
+        /// <summary>Without the <see cref="Hosts"/>.</summary>
         public AppSample Sample { get; set; }
+
+        public AppSample? NextSample() => Sample == default && Hosts.Count == 0 ? null : Sample.WithUsage(
+            TimeSpan.FromMicroseconds(Hosts.Values.Sum(static one => one.Processor)),
+            Hosts.Values.Sum(static one => one.Memory));
+
+        public void Use(TimeSpan processor, long memoryBytes)
+        {
+            Sample = Sample.WithUsage(processor, memoryBytes);
+            ProcessorSeconds += processor.TotalSeconds;
+        }
 
         public void Add(string? outcome, int? status, TimeSpan? duration = null)
         {

@@ -7,7 +7,8 @@ namespace QuilActors.Actors.Apps;
 /// app disappear.</summary>
 static class AppMetrics
 {
-    public static void Register(Meter meter, AppActivity activity)
+    /// <param name="measure">Brings the processor times up to date.</param>
+    public static void Register(Meter meter, AppActivity activity, Action measure)
     {
         meter.CreateObservableCounter("quil_app_calls_total",
             () => activity.Usage().SelectMany(static app => app.Outcomes.Select(outcome
@@ -19,6 +20,12 @@ static class AppMetrics
             description: "HTTP responses of apps by status, including static files and refusals.");
         meter.CreateObservableCounter("quil_app_call_seconds_total", () => ByApp(static app => app.Seconds),
             description: "Total duration of an app's calls, without the wait for a slot.");
+        meter.CreateObservableCounter("quil_app_processor_seconds_total", () =>
+        {
+            measure();
+            return activity.ProcessorTimes()
+                .Select(static one => new Measurement<double>(one.Seconds, Tag("app", one.App)));
+        }, description: "Processor time of an app's processes, or the duration of its Wasm and JavaScript calls.");
         meter.CreateObservableCounter("quil_app_fuel_total", () => ByApp(static app => app.Fuel),
             description: "Fuel that an app's calls have used.");
         meter.CreateObservableGauge("quil_app_version", () => ByApp(static app => app.Version),

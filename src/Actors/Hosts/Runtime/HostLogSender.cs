@@ -1,5 +1,5 @@
 using Akka.Actor;
-using QuilActors.Actors.Logs;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Hosts;

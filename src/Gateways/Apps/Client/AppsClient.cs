@@ -19,6 +19,9 @@ sealed class AppsClient(IActorRef os, AppPorts ports)
 
     public AppDirectory Directory => ports.Directory;
 
+    /// <summary>Null until this client has needed the node's apps, as it does for every request to one.</summary>
+    public RequestLog? Requests => _runtime?.Requests;
+
     /// <summary>Whether an app that is not in <see cref="Directory"/> is known not to exist.</summary>
     public async ValueTask<bool> IsCompleteAsync()
     {

@@ -52,6 +52,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             var host = new HostString(http.Request.Headers.Host.ToString()).Host;
             app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
             HttpSpans.NameApp(app.Name);
+            RequestNotes.Of(http)?.App = app;
             if (app.Manifest.Function is { UrlCreatedAt: null })
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (app.IsDisabled)
@@ -158,6 +159,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             CheckOutput = output => response = new GuestResponse(output, isHead: method == "HEAD"),
             StatusOf = _ => response!.Status,
         });
+        RequestNotes.Of(http)?.EndWait(result.Duration);
         if (!result.IsOk)
         {
             await AppHttpError.Of(result.Outcome, app.Name, result.CallId).SendAsync(http);

@@ -75,6 +75,7 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
         var response = http.Response;
         if (response.HasStarted)
         {
+            RequestNotes.Of(http)?.LateError = code;
             http.Abort();
             return;
         }

@@ -46,6 +46,7 @@ sealed class ProcessProxy : IDisposable
             throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
         var transformer = new ClientTransformer(app.Manifest.Http.IsPublic && app.PasswordHash is null, _hosts, host);
         var request = new RoutedRequest(_network, app) { Target = app.Manifest.Http.TargetOf(host) };
+        request.Notes = RequestNotes.Of(http);
         if (await ForwardAsync(http, request, transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);
     }

@@ -34,6 +34,9 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
     /// <summary>How long the app may take to begin its response. <c>limits.time</c> can only raise it.</summary>
     public TimeSpan TimeLimit => app.Manifest.Limits.Time is var own && own > ResponseTimeout ? own : ResponseTimeout;
 
+    /// <summary>Null unless a client has sent it to this node.</summary>
+    public RequestNotes? Notes { get; set; }
+
     /// <summary>Null if the app has responded.</summary>
     public ProcessFailure? Failure { get; private set; }
 
@@ -46,6 +49,7 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         {
             route = await RouteAsync(route, cancellationToken);
             (_use, Failure) = (route.Local, null);
+            Notes?.Server = route.Member;
             try
             {
                 return _response = await (_use is null
@@ -84,6 +88,10 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
             throw Failure = new ProcessFailure(
                 e is Refusal { Code: Refusal.OverLimit } ? CallOutcome.TooManyRequests : CallOutcome.Unavailable,
                 Failure is null ? cause : $"{cause} (the last attempt: {Failure.Message})");
+        }
+        finally
+        {
+            Notes?.EndWait();
         }
     }
 

@@ -62,7 +62,9 @@ export interface AppDetail {
   deadLetterQueue: string; instances?: { items: AppInstance[]; services?: AppService[] };
   database?: AppDatabase; volume?: AppDatabase; ports?: AppPort[]; schedules?: AppSchedule[]; warnings?: string[];
 }
-export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
+export interface AppLogLine {
+  time: string; node: string; callId: string; text: string; outcome?: string; part?: string;
+}
 export interface AppLogPage { cursor: string; hasMore: boolean; items: AppLogLine[]; unreachable: string[] }
 export interface AppActor { class: string; id: string; keys: number; bytes: number; alarm?: string }
 export interface AppJob {

@@ -9,6 +9,9 @@ import { time } from "./format";
 
 const [pageLines, searchMilliseconds] = [200, 60_000];
 
+const parts = { "": "All lines", "output": "Output", "requests": "Requests", "problems": "Slow or failed" };
+const submitForm = (event: Event) => (event.target as HTMLSelectElement).form!.requestSubmit();
+
 /** The newest log lines of an app, from all nodes, or those that match a text or a time, from the oldest on. */
 export function LogsTab({ name, state }: TabProps): View {
   const { search, searchParams: filter } = address.use();
@@ -42,11 +45,14 @@ export function LogsTab({ name, state }: TabProps): View {
   const services = state?.detail?.instances?.services ?? state?.detail?.instances?.items ?? [];
   const empty = search !== "" ? "No line matches."
     : page ? "No log lines yet." : "No log lines yet. Each build has a log under Deploys.";
-  const onInput = (event: Event) => (event.target as HTMLInputElement).value === "" && apply(event);
+  const onInput = (event: Event) =>
+    event.target instanceof HTMLInputElement && event.target.value === "" && apply(event);
   return card("Logs", "app-log",
     el("form", { class: "log-tools", role: "search", onSubmit: apply, onInput },
       field("Search", "text", { type: "search", placeholder: "Text in the last week" }),
       field("Service", "service", { type: "search", placeholder: "All", list: "log-services" }),
+      el("label", {}, "Show", el("select", { name: "part", value: filter.get("part") ?? "", onChange: submitForm },
+        Object.entries(parts).map(([value, title]) => el("option", { value }, title)))),
       field("From", "from", { type: "datetime-local" }), field("Until", "until", { type: "datetime-local" }),
       el("button", { class: "button" }, "Find")),
     el("datalist", { id: "log-services" }, services.map(one => el("option", {}, one.name))),
@@ -65,7 +71,7 @@ async function fetchLines(
   const [from, until] = [filter.get("from"), filter.get("until")];
   const values = {
     limit: String(pageLines), grep: filter.get("text"), service: filter.get("service")?.trim(),
-    until: until && new Date(until).toISOString(),
+    part: filter.get("part") ?? "all", until: until && new Date(until).toISOString(),
     seconds: from && String(Math.max(0, Math.ceil((Date.now() - new Date(from).getTime()) / 1000))),
   };
   const query = new URLSearchParams(Object.entries(values).filter(([, value]) => value) as string[][]);
@@ -82,7 +88,8 @@ async function fetchLines(
 }
 
 function row(line: AppLogLine): View {
-  const style = line.outcome === undefined ? "" : line.outcome === "Ok" ? "dim" : "error";
+  const style = line.part ? (line.part === "problems" ? "warn" : "dim")
+    : line.outcome === undefined ? "" : line.outcome === "Ok" ? "dim" : "error";
   return el("li", {}, el("span", { class: "dim figure" }, `${time(line.time)} ${line.node}`),
     el("span", { class: style }, line.text, line.outcome && ` (call ${line.callId})`));
 }

@@ -316,6 +316,7 @@ public sealed class HouseNetwork
             Audit = _settings.Audit,
             Alerts = _settings.Alerts?.Invoke(context.Node),
             Logs = _settings.Logs,
+            LogCollector = _settings.LogCollector,
             Storage = _settings.Storage,
             Holder = _settings.OwnPieces?.Invoke(context.Node),
             Scrub = _settings.Scrub,

@@ -94,6 +94,8 @@ public sealed record HouseSettings
     /// <summary>Null for nodes that keep logs only in memory.</summary>
     internal LogRetention? Logs { get; init; }
 
+    internal ILogCollector? LogCollector { get; init; }
+
     /// <summary>The code of apps, which need <see cref="HasServices"/>; null for nodes that run none.</summary>
     internal SimApps? Apps { get; init; }
 

@@ -24,6 +24,21 @@ public sealed class AppLogTests
     }
 
     [Fact]
+    public void The_newest_requests_leave_room_for_the_output_and_each_part_has_its_own_position()
+    {
+        var page = new AppLogMerge(Query with { Limit = 7 }).Merge(
+            [LogOf(LogPart.Output, 10, 10), LogOf(LogPart.Requests, 100, 50), LogOf(LogPart.Problems, 1, 1)]);
+
+        Assert.Equal("1 17 18 19 147 148 149", string.Join(' ', page.Lines.Select(line => line.Text)));
+        var next = new AppLogMerge(Query with { Cursor = page.Cursor });
+        Assert.Equal([19, 149, 1], Enum.GetValues<LogPart>().Select(part => next.PositionOf(default, part)));
+
+        static MemberLog LogOf(LogPart part, int first, int count) => new(default, "n1", new(
+            [.. Enumerable.Range(first, count).Select(at => new AppLogEntry(at, at, "", 1, $"{at}", null))],
+            first + count - 1, HasMore: false, HasGap: false), part);
+    }
+
+    [Fact]
     public void A_follower_gets_each_line_once_despite_outages_and_wrong_clocks()
     {
         var (random, written, read) = (new Random(1), new List<(string, string)>(), new List<AppLogLine>());

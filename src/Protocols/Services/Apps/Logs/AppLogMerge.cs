@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <param name="Slice">Null if the member did not answer.</param>
-sealed record MemberLog(Bytes32 Key, string Name, AppLogSlice? Slice);
+sealed record MemberLog(Bytes32 Key, string Name, AppLogSlice? Slice, LogPart Part = LogPart.Output);
 
-/// <summary>Merges the logs of the members into one page. The cursor has a position for each member, so a reader gets
-/// every entry once, whatever the members' clocks say.</summary>
+/// <summary>Merges the logs of the members into one page. The cursor has a position for each member and part, so a
+/// reader gets every entry once, whatever the members' clocks say.</summary>
 sealed class AppLogMerge
 {
     const int MembersMax = 1_024;
@@ -28,22 +28,25 @@ sealed class AppLogMerge
             throw Input.Wrong("the cursor", "the cursor of an earlier page of the log");
     }
 
-    public long? PositionOf(Bytes32 member) => _positions.TryGetValue(member.Prefix, out var at) ? at : null;
+    public long? PositionOf(Bytes32 member, LogPart part = LogPart.Output)
+        => _positions.TryGetValue(KeyOf(member, part), out var at) ? at : null;
 
     public AppLogPage Merge(IReadOnlyList<MemberLog> members)
     {
         var answered = members.Where(static member => member.Slice is not null).ToList();
         var merged = Interleave(answered);
-        var entries = merged.Select(static one => one.Entry);
-        var page = _query.WantsNewest ? merged[^AppLogSlice.CountFitting(entries.Reverse(), _query.Limit)..]
-            : merged[..AppLogSlice.CountFitting(entries, _query.Limit)];
+        var page = _query.WantsNewest ? Newest(merged)
+            : merged[..AppLogSlice.CountFitting(merged.Select(static one => one.Entry), _query.Limit)];
         var hasMore = false;
         foreach (var member in answered)
             hasMore |= Advance(member, page.Count(one => one.Member == member));
-        var lines = page.SelectMany(static one => LinesOf(one.Member, one.Entry)).Where(_query.Shows);
+        var lines = page.SelectMany(static one => LinesOf(one.Member, one.Entry),
+            static (one, line) => line with { Part = one.Member.Part }).Where(_query.Shows);
         return new AppLogPage([.. answered.SelectMany(SearchNotices), .. lines], Cursor(), hasMore,
-            [.. members.Except(answered).Select(static member => member.Name)]);
+            [.. members.Except(answered).Select(static member => member.Name).Distinct()]);
     }
+
+    static ulong KeyOf(Bytes32 member, LogPart part) => member.Prefix ^ (ulong)part;
 
     /// <summary>Orders by time, but keeps the order of each member's entries if its clock went back.</summary>
     static List<(MemberLog Member, AppLogEntry Entry)> Interleave(List<MemberLog> members)
@@ -67,13 +70,29 @@ sealed class AppLogMerge
     static IEnumerable<AppLogLine> SearchNotices(MemberLog member) => member.Slice!.SearchedFrom is { } time
         ? [new(time, member.Name, "", 0, "earlier lines were not searched; include them with --since", null)] : [];
 
+    /// <summary>The parts share the page by max-min fairness, so the newest requests never fill it.</summary>
+    List<(MemberLog Member, AppLogEntry Entry)> Newest(List<(MemberLog Member, AppLogEntry Entry)> merged)
+    {
+        var parts = Enumerable.Range(0, merged.Count).Reverse().GroupBy(at => merged[at].Member.Part)
+            .OrderBy(static part => part.Count()).ToList();
+        var (taken, left) = (new List<int>(), _query.Limit);
+        foreach (var (index, part) in parts.Index())
+        {
+            var entries = part.Select(at => merged[at].Entry);
+            var count = AppLogSlice.CountFitting(entries, left / (parts.Count - index));
+            taken.AddRange(part.Take(count));
+            left -= entries.Take(count).Sum(static entry => entry.LineCount);
+        }
+        return [.. taken.Order().Select(at => merged[at])];
+    }
+
     /// <returns>Whether the member has further entries.</returns>
     bool Advance(MemberLog member, int taken)
     {
         var slice = member.Slice!;
         var isDone = _query.WantsNewest || taken == slice.Entries.Count;
         if (isDone || taken > 0)
-            _positions[member.Key.Prefix] = isDone ? slice.Next : slice.Entries[taken - 1].Sequence;
+            _positions[KeyOf(member.Key, member.Part)] = isDone ? slice.Next : slice.Entries[taken - 1].Sequence;
         return !isDone || slice.HasMore;
     }
 

@@ -7,7 +7,8 @@ sealed record UnstoredLines(long App, IReadOnlyList<AppLogEntry> Entries);
 /// largest logs and services are dropped. Thread-safe.</summary>
 /// <param name="origin">A random number at which sequence numbers start, so that a cursor from before a restart is
 /// recognized.</param>
-sealed class AppLogs(long origin)
+/// <param name="totalBytesMax">For all apps.</param>
+sealed class AppLogs(long origin, int totalBytesMax = AppLogs.BytesMax)
 {
     /// <summary>For each app. The largest burst that <see cref="OutputLines"/> admits takes about 9 MiB.</summary>
     public const int StoredBytesMax = 4 << 20, WaitingBytesMax = 32 << 20;
@@ -108,8 +109,8 @@ sealed class AppLogs(long origin)
         if (log.WaitingBytes > WaitingBytesMax)
             log.TrimWaiting(WaitingBytesMax - (WaitingBytesMax / 8), sparesTaken: true);
         Bytes += log.Bytes;
-        if (Bytes > BytesMax)
-            TrimLargest(BytesMax - (BytesMax / 8));
+        if (Bytes > totalBytesMax)
+            TrimLargest(totalBytesMax - (totalBytesMax / 8));
     }
 
     /// <summary>Stored entries go first, since they are not lost.</summary>

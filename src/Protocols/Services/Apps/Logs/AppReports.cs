@@ -54,7 +54,10 @@ sealed record AppLogQuery(string App)
 /// <param name="CallId">Empty for a message that belongs to no call.</param>
 /// <param name="Text">One line, with control characters escaped.</param>
 /// <param name="Outcome">Set only in the closing line of a call.</param>
-sealed record AppLogLine(long Time, string Node, string CallId, int Version, string Text, string? Outcome);
+sealed record AppLogLine(long Time, string Node, string CallId, int Version, string Text, string? Outcome)
+{
+    public LogPart Part { get; init; }
+}
 
 /// <param name="Lines">Oldest first.</param>
 /// <param name="HasMore">Whether more lines follow the cursor already.</param>

@@ -1,6 +1,4 @@
-using QuilActors.Actors.Apps;
-
-namespace QuilActors.Actors.Logs;
+namespace QuilActors.Actors.Apps;
 
 /// <summary>Measures what the sandboxes of each app use on this machine.</summary>
 sealed class UsageSampler(LocalApps apps)
