@@ -63,7 +63,9 @@ class Nodes:
 
     def primary(self) -> str:
         def ready() -> list[str]:
-            return [one["node"] for one in json.loads(self.app("ps", "-o", "json"))["items"] if one["state"] == "ready"]
+            items = json.loads(self.app("ps", "-o", "json"))["items"]
+            services = [one for one in items if one["name"] == "stack.1"]
+            return [one["node"] for one in services or items if one["state"] == "ready"]
         return str(wait_for("a primary", ready)[0])
 
     @contextlib.contextmanager

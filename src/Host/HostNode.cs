@@ -112,7 +112,10 @@ sealed class HostNode : IAsyncDisposable
         var gateway = CreateGateway(system);
         var links = new InstanceLinks(
             (connection, cancel) => SandboxAws.RelayAsync(connection, _runtime.OpenAwsAsync, cancel),
-            TimeProvider.System);
+            TimeProvider.System)
+        {
+            ServeLinkAsync = (client, use, cancel) => gateway.Value.Links.ServeOnHostAsync(client, use, cancel),
+        };
         _outbound.Dialled = [.. state.Contacts().SelectMany(static one => one.Addresses)];
         started.SetResult(_runtime = HostRuntime.Start(system, new()
         {
@@ -153,6 +156,7 @@ sealed class HostNode : IAsyncDisposable
     {
         ILoggerFactory? logs = null;
         var gateway = new Lazy<InstanceGateway>(() => InstanceGateway.OfHost(_runtime.Ports.Directory, _runtime.Router,
+            (_, cancel) => _runtime.OpenAsync(HostStream.Tunnel, cancel),
             AppMachine.StartSql, logs = LoggerFactory.Create(builder => builder.AddProvider(new ServerLog(system)))));
         _cleanups.Push(async () =>
         {

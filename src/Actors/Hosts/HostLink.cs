@@ -20,7 +20,7 @@ sealed class HostLink(
     const int CreditBytes = 64 << 10;
 
     /// <summary>The streams that wait for the actor's decision. A host may have no more open.</summary>
-    const int UndecidedMax = 1 + HostLimits.ContentStreamsMax + HostLimits.AwsStreamsMax;
+    const int UndecidedMax = 1 + HostLimits.ContentStreamsMax + HostLimits.AwsStreamsMax + HostLimits.TunnelsMax;
 
     int _undecided;
 
@@ -72,7 +72,7 @@ sealed class HostLink(
             {
                 HostStream.Calls => ServeCallsAsync(stream, cancel),
                 HostStream.Content => new HostTransfers(services, host, slots, ReserveAsync).ServeAsync(stream, cancel),
-                HostStream.Aws => ServeAwsAsync(stream, cancel),
+                HostStream.Aws or HostStream.Tunnel => ServeAppAsync(ticket.Kind, stream, cancel),
                 HostStream.Join => ServeJoinAsync(stream, cancel),
                 _ => Task.CompletedTask,
             });
@@ -104,11 +104,12 @@ sealed class HostLink(
         }
     }
 
-    async Task ServeAwsAsync(Stream stream, CancellationToken cancel)
+    async Task ServeAppAsync(HostStream kind, Stream stream, CancellationToken cancel)
     {
         await slots.PaceContentAsync(HostLimits.StreamCostMin);
         using var running = new TimeLimit(services.System, null, cancel);
-        await services.Ports.ServeHostAwsAsync(host.Key, slots.Aws, stream, running.Token);
+        await (kind == HostStream.Aws ? services.Ports.ServeHostAwsAsync(host.Key, slots.Aws, stream, running.Token)
+            : services.Ports.ServeHostTunnelAsync(host, slots.Aws, stream, running.Token));
     }
 
     async Task ServeJoinAsync(Stream stream, CancellationToken cancel)

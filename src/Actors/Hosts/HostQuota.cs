@@ -13,7 +13,7 @@ sealed class HostQuota(HostRow host, HostSlots slots)
     readonly TokenBucket _frames = new(HostLimits.FrameBytesPerSecond, HostLimits.FrameBytesPerSecond / 8);
     readonly TokenBucket _reports = new(HostLimits.ReportsPerSecond, HostLimits.ReportsPerSecond * 20);
     readonly TokenBucket _others = new(HostLimits.OtherCallsPerSecond, HostLimits.OtherCallsPerSecond * 10);
-    readonly HashSet<StreamTicket> _content = [], _aws = [];
+    readonly HashSet<StreamTicket> _content = [], _aws = [], _tunnels = [];
 
     /// <summary>The serial of the app for whose snapshot a stream keeps room.</summary>
     readonly Dictionary<StreamTicket, long> _rooms = [];
@@ -23,7 +23,7 @@ sealed class HostQuota(HostRow host, HostSlots slots)
 
     public long Throttled { get; private set; }
 
-    public int OpenStreams => _content.Count + _aws.Count;
+    public int OpenStreams => _content.Count + _aws.Count + _tunnels.Count;
 
     public static long CostOf(HostFrame frame) => Math.Max(frame.Bytes,
         frame.Kind is HostFrameKind.Log or HostFrameKind.Reply ? HostLimits.FrameCostMin : HostLimits.RequestCostMin);
@@ -42,8 +42,7 @@ sealed class HostQuota(HostRow host, HostSlots slots)
     /// <returns>False if the host has too many.</returns>
     public bool TryOpen(StreamTicket stream)
     {
-        var (open, max) = stream.Kind == HostStream.Aws ? (_aws, HostLimits.AwsStreamsMax)
-            : (_content, HostLimits.ContentStreamsMax);
+        var (open, max) = StreamsLike(stream);
         if (open.Count >= max)
         {
             Throttled++;
@@ -57,7 +56,7 @@ sealed class HostQuota(HostRow host, HostSlots slots)
     /// <summary>The stream need not have been admitted.</summary>
     public void Close(StreamTicket stream)
     {
-        (stream.Kind == HostStream.Aws ? _aws : _content).Remove(stream);
+        StreamsLike(stream).Open.Remove(stream);
         _rooms.Remove(stream);
         RequireBalance();
     }
@@ -94,6 +93,13 @@ sealed class HostQuota(HostRow host, HostSlots slots)
         if (!(isReport ? _reports : _others).TryTake(1, now))
             throw Refuse("calls per second");
     }
+
+    (HashSet<StreamTicket> Open, int Max) StreamsLike(StreamTicket stream) => stream.Kind switch
+    {
+        HostStream.Aws => (_aws, HostLimits.AwsStreamsMax),
+        HostStream.Tunnel => (_tunnels, HostLimits.TunnelsMax),
+        _ => (_content, HostLimits.ContentStreamsMax),
+    };
 
     Refusal Refuse(string what)
     {

@@ -20,6 +20,9 @@ enum HostStream : byte
 
     /// <summary>From a member: HTTP for the instances, as between members.</summary>
     Http = 5,
+
+    /// <summary>From a host: the tunnel of an app's connection to a private name.</summary>
+    Tunnel = 6,
 }
 
 /// <summary>Serves a stream that the other end has opened. The stream is closed when the task ends.</summary>

@@ -43,6 +43,10 @@ sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects O
     public Func<Bytes32, IAwsQuota, Stream, CancellationToken, Task> ServeHostAwsAsync { get; init; }
         = static (_, _, _, _) => Task.CompletedTask;
 
+    /// <summary>Serves a tunnel of that host, whose bytes count like those of AWS requests.</summary>
+    public Func<HostRow, IAwsQuota, Stream, CancellationToken, Task> ServeHostTunnelAsync { get; init; }
+        = static (_, _, _, _) => Task.CompletedTask;
+
     /// <summary>What members have received for each app of a pool. The service table keeps it current.</summary>
     public IReadOnlyDictionary<string, long> ReceivedBytes { get; set; } = new Dictionary<string, long>();
 

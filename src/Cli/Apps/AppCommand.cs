@@ -7,7 +7,7 @@ static class AppCommand
         NewVerb.Build(context), DevVerb.Build(context), DeployVerb.Build(context), LogsVerb.Build(context),
         ChangeVerbs.Rollback(context), StatusVerbs.List(context), StatusVerbs.Show(context), InvokeVerb.Build(context),
         InstanceVerbs.List(context), InstanceVerbs.Scale(context), InstanceVerbs.Restart(context),
-        InstanceVerbs.Move(context), RunVerb.Build(context), ForwardVerb.Build(context),
+        InstanceVerbs.Move(context), RunVerb.Build(context), ForwardVerb.Build(context), LinkVerbs.Build(context),
         DatabaseCommand.Build(context), VolumeCommand.Build(context), DiskVerb.Build(context),
         PostgresCommand.Build(context),
         ChangeVerbs.Switch(context, "disable", AppRoutes.Disable, "Stop serving an app and pause its triggers"),

@@ -35,7 +35,7 @@ static class ChangeClient
         bool isDeploy = false, AppManifest? manifest = null)
     {
         var isStack = manifest?.Process?.Stack is not null;
-        var hasUrl = manifest is not { Process: { IsCompose: true, HasWeb: false }, Site: null };
+        var hasUrl = manifest is not { Process: { HasOwnCode: false, HasWeb: false }, Site: null };
         var remedy = change.Rollout is null && manifest is null ? "app.conf has `http.public = true`"
             : $"you deploy with {context.Advice.Flag(BuildFlags.Public)}";
         change = await FollowAsync(context, parsed, admin, change, cancel, isDeploy, isStack);

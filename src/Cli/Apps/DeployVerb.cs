@@ -66,11 +66,12 @@ static class DeployVerb
         var remote = new Option<bool>("--remote") { Description = "upload the source, and build on a member" };
         var local = new Option<bool>(BuildPlace.LocalOption) { Description = "build here, also on macOS and Windows" };
         var pool = PoolOption("run it on the hosts of this pool, or on the members; later deploys keep it");
+        var noCode = new Option<bool>(DeployPlan.NoCode) { Description = "run only the services of --with" };
         var (discard, adopt) = (new DiscardOption(), DeployConsent.AdoptOption());
         Symbol[] all =
         [
             folder, name, .. access.All, database, volumes, image, noBuild, .. stack.All, pull, force, dryRun,
-            showSecrets, reset, remote, local, method, seen, pool, discard, adopt,
+            showSecrets, reset, remote, local, method, seen, pool, discard, adopt, noCode,
         ];
         return Verb.Plain("deploy", "Build an app and make it the live version", async (parsed, cancel) =>
         {
@@ -94,7 +95,10 @@ static class DeployVerb
             if (parsed.GetValue(showSecrets) && !flags.IsDryRun)
                 throw new CliException(ExitCode.Usage, "Usage", "--show-secrets needs --dry-run");
             var (path, compose) = (parsed.GetValue(folder)!, stack.FlagsOf(parsed));
-            var isCompose = DeployPlan.IsCompose(path, flags, compose);
+            var addOns = parsed.GetValue(noCode) ? DeployPlan.LoadAddOns(path, flags, compose) : null;
+            if (addOns is not null && parsed.GetValue(remote))
+                throw new CliException(ExitCode.Usage, "Usage", $"{DeployPlan.NoCode} contradicts --remote");
+            var isCompose = addOns is null && DeployPlan.IsCompose(path, flags, compose);
             if (parsed.GetValue(reset) && !isCompose && !context.IsInBuild)
                 throw new CliException(ExitCode.Usage, "Usage", $"{KeptFlags.ResetOption} is for a Compose file");
             if (parsed.GetValue(remote) && parsed.GetValue(local))
@@ -108,7 +112,7 @@ static class DeployVerb
                 ? await new KeptFlags(path, flags, compose, context.Environment).LoadAsync(
                     app => FindChoicesAsync(context, parsed, app, cancel), line => context.Say(parsed, line),
                     app => ListVariablesAsync(context, parsed, app, cancel))
-                : DeployPlan.Load(path, flags, compose, context.Environment);
+                : addOns ?? DeployPlan.Load(path, flags, compose, context.Environment);
             // On a member, the build decides the name of a Wasm app or a site.
             flags = context.IsInBuild ? flags with { Name = null } : flags;
             if (plan is null && flags.IsDryRun && context.IsInBuild)
@@ -117,7 +121,7 @@ static class DeployVerb
                 await DeployWasmAsync(context, parsed, AppProject.Load(path).Accepting(flags), flags, AskAsync, cancel);
             else if (flags.IsDryRun)
                 new PlanPrinter(context, parsed).PrintDryRun(plan, parsed.GetValue(showSecrets));
-            else if (!parsed.GetValue(local) && PrefersMember(context, parsed, plan, compose))
+            else if (addOns is null && !parsed.GetValue(local) && PrefersMember(context, parsed, plan, compose))
                 await DeployRemotelyAsync();
             else
                 await DeployProcessAsync(context, parsed, plan, AskAsync, cancel);
@@ -131,7 +135,8 @@ static class DeployVerb
             async Task<DeployConsent> AskAsync(AdminClient admin, string app)
             {
                 // A member builds in a temporary folder, and a registry's image needs none.
-                if (context.IsInBuild || (flags.Image is { } own && ImageSource.Of(own) is ImageSource.Registry))
+                if (context.IsInBuild || addOns is not null
+                    || (flags.Image is { } own && ImageSource.Of(own) is ImageSource.Registry))
                     return Consent();
                 var root = DeployPlan.FolderOf(path, compose);
                 var isNamed = (flags.Name ?? ProcessProject.NameIn(root)) is not null;

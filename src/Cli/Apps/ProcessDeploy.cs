@@ -146,7 +146,8 @@ sealed class ProcessDeploy(
                 return await stack.AddServicesAsync(Project.Draft, Pin(compose, check), cancel);
             context.Say(parsed, $"building {Project.Draft.Name}");
             var build = image is not null ? await stack.ImportAppAsync(Project, image, cancel)
-                : await builder.BuildAsync(check.HasDatabase, cancel);
+                : Project.Draft.Process.HasOwnCode ? await builder.BuildAsync(check.HasDatabase, cancel)
+                : Project.Draft;
             var pulled = addOns.Where((_, index) => Project.Flags.Pulls || !check.AddOns![index].IsStored);
             return await stack.AddServicesAsync(build, pulled.Select(PlannedService.Of), cancel);
         });

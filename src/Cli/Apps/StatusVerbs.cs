@@ -88,6 +88,8 @@ static class StatusVerbs
             ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
             .. (detail.Ports ?? []).Select(static one => ("tcp", $"{one.Port} to {one.Target}")),
+            .. (detail.App.Links ?? []).Select(static one => ("link",
+                string.Join(", ", [.. one.Ports.Select(port => $"{one.Host}:{port}"), .. one.Variables]))),
             ("forwards", detail.Forwards > 0 ? $"{detail.Forwards} open" : ""),
             .. settings.Vars.Select(static pair => ("variable", $"{pair.Key} = {pair.Value}")),
             ("secrets", string.Join(", ", detail.Secrets)),

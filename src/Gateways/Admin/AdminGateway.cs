@@ -47,6 +47,7 @@ sealed class AdminGateway
             new AppJobEndpoints(context), new CommandJobEndpoints(context),
             new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context), new BackupEndpoints(context), new AppForwardEndpoints(context),
+            new AppLinkEndpoints(context),
             new AlertEndpoints(context), new StoredLogEndpoints(context), new RelayEndpoints(context), mqtt,
         ], [.. new ProbeEndpoints(context).Handlers, .. mqtt.PublicHandlers]);
     }

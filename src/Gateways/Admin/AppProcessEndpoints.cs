@@ -79,7 +79,7 @@ sealed class AppProcessEndpoints(AdminContext context) : ICommandPalette
             MayKeepApp = await context.Services!.LevelAsync(http.RequestAborted) >= ChainLevel.Defaults
                 && (apps.Client.Directory.Find(manifest.Name) is not { Plan: { } plan, Manifest.Process: { } live }
                     || live.Volumes?.Contains(ProcessSpec.AppPath) == true
-                    || (live is { Volumes: null, HasDatabase: false } && plan.Instances.Count(one => one.IsMain) < 2)),
+                    || (live is { Volumes: null, HasDatabase: false } && plan.Instances.Count(one => one.IsWeb) < 2)),
             Pool = pool.Pool ?? PoolNames.Members,
             Platform = support?.Platform ?? pool.Platform,
             Warnings = AppProcessViews.Warnings(apps, manifest, written: []),

@@ -15,6 +15,8 @@ static class AppViews
             IsRestored = app.IsRestored,
             Pool = app.Pool,
             Domains = app.Domains,
+            Links = app.Links?.Select(static one
+                => new AppLinkView(one.App, one.Service, one.HostName(), one.Ports, LinkRules.NamesOf(one))).ToList(),
             HasPassword = app.PasswordHash is null ? null : true,
             Formation = manifest.Process is not null && apps.Client.Directory.Find(app.Name)?.Plan is { } plan
                 ? AppProcessViews.FormationOf(plan, apps.Client.IsUnreachable) : null,

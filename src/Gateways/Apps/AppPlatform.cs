@@ -111,7 +111,12 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
         => field ?? Create(ref field, () => new(async http => await (await _aws.Task)(http), node.Logs));
 
     public IInstanceLinks Links
-        => field ?? Create(ref field, () => new InstanceLinks(Aws.ServeAsync, TimeProvider.System));
+        => field ?? Create(ref field, () => new InstanceLinks(Aws.ServeAsync, TimeProvider.System)
+        {
+            ServeLinkAsync = (client, use, cancel) => Instances.Links.ServeAsync(client, use, cancel),
+        });
+
+    public HostTunnels HostTunnels => field ?? Create(ref field, () => new(Instances.Links, node.Logs));
 
     public InstanceGateway Instances => field ?? Create(ref field, () => new(ports.Directory, Client.RouterAsync,
         new(OpenAsync, TimeProvider.System, node.Logs) { IsHost = Client.IsHost }, new(Domain), StartSql));

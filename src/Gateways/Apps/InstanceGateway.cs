@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services.Apps;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -30,12 +29,16 @@ sealed class InstanceGateway : IAsyncDisposable
 
     public AppTunnels Tunnels => new(Network, TimeProvider.System);
 
+    public LinkTunnels Links => new(Network, TimeProvider.System);
+
     public SqlRouter Sql => new(Network, _sessions);
 
     /// <summary>A host only serves what members have routed to it.</summary>
+    /// <param name="openTunnel">Reaches the <see cref="HostTunnels"/> of any member.</param>
     public static InstanceGateway OfHost(
-        AppDirectory directory, IProcessRouter router, StartSql startSql, ILoggerFactory logs)
-        => new(directory, () => new(router), new(RefuseAsync, TimeProvider.System, logs), new(null), startSql);
+        AppDirectory directory, IProcessRouter router, OpenMemberStream openTunnel, StartSql startSql,
+        ILoggerFactory logs)
+        => new(directory, () => new(router), new(openTunnel, TimeProvider.System, logs), new(null), startSql);
 
     /// <inheritdoc cref="MemberHttp.ServeAsync"/>
     public Task ServeAsync(Stream stream, CancellationToken cancel) => Network.Members.ServeAsync(stream, cancel);
@@ -47,7 +50,4 @@ sealed class InstanceGateway : IAsyncDisposable
         if (_proxy.IsValueCreated)
             _proxy.Value.Dispose();
     }
-
-    static Task<Stream> RefuseAsync(Bytes32 member, CancellationToken cancel)
-        => Task.FromException<Stream>(new IOException("a host forwards no requests"));
 }

@@ -55,6 +55,8 @@ sealed class NodeApps : IAsyncDisposable
             DescribeNetworkAsync = DescribeNetworkAsync,
             ServeHostAwsAsync = async (host, quota, stream, cancel)
                 => await (await _platform.Task).Aws.ServeHostAsync(host, quota, stream, cancel),
+            ServeHostTunnelAsync = async (host, quota, stream, cancel)
+                => await (await _platform.Task).HostTunnels.ServeAsync(host, quota, stream, cancel),
             Databases = _machine.Databases with
             {
                 HistoryDisk = () => DiskUsage.Of(settings.Node.Data),

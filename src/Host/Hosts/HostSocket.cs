@@ -64,7 +64,7 @@ sealed class HostSocket : IPeerConnectionEvents, IDisposable
     public static HostTraffic TrafficOf(HostStream kind) => kind switch
     {
         HostStream.Content or HostStream.Aws => HostTraffic.Content,
-        HostStream.Http => HostTraffic.Visitors,
+        HostStream.Http or HostStream.Tunnel => HostTraffic.Visitors,
         _ => HostTraffic.Calls,
     };
 

@@ -27,7 +27,16 @@ sealed record AppView(
 
     /// <summary>True if visitors need a password.</summary>
     public bool? HasPassword { get; init; }
+
+    /// <summary>What it may reach of other apps.</summary>
+    public IReadOnlyList<AppLinkView>? Links { get; init; }
 }
+
+/// <summary>A private name that leads to another app.</summary>
+/// <param name="Service">Absent for where that app's URL leads.</param>
+/// <param name="Variables">Those that hold its URL.</param>
+sealed record AppLinkView(
+    string App, string? Service, string Host, IReadOnlyList<int> Ports, IReadOnlyList<string> Variables);
 
 /// <summary>An app on one member. The counters restart with the node.</summary>
 /// <param name="State">current, outdated (it has not applied the last change) or unreachable.</param>

@@ -49,7 +49,7 @@ sealed class OutboundRelay(
         var asksForAll = spec is { Container.IsService: true } or { Outbound: ["*"] };
         foreach (var refusal in asksForAll ? [] : names.Refusals)
             Refuse(refusal);
-        _isRedirected = access.Redirects && spec.Outbound.Count > 0
+        _isRedirected = access.Redirects && (spec.Outbound.Count > 0 || spec.PrivateNames?.HasAny == true)
             && (_complaint = await broker.TryRedirectAsync(cancel)) is null;
         if (_isRedirected)
             Own(AcceptAsync(await broker.ListenAsync(OutboundAddresses.RelayOf(spec.Host), cancel), target: null));
@@ -113,8 +113,10 @@ sealed class OutboundRelay(
         }
     }
 
-    async Task<IPAddress[]> LookUpAsync(string name, CancellationToken cancel)
+    async Task<IPAddress[]> LookUpAsync(string name, IReadOnlyList<int>? privatePorts, CancellationToken cancel)
     {
+        if (_isRedirected && privatePorts is not null)
+            return [_addresses.TellPrivate(name)];
         if (_isRedirected)
             return _addresses.Tell(name, await access.Network.ResolveAsync(name, cancel).WaitAsync(cancel));
         await _assigning.WaitAsync(cancel);
@@ -126,7 +128,7 @@ sealed class OutboundRelay(
                     + "its operator must run `modprobe -a nft_chain_nat nft_nat` as root");
             }
             _complaint = null;
-            var route = names.Resolve(name, out var forgotten)!;
+            var route = names.Resolve(name, out var forgotten, privatePorts)!;
             if (forgotten is not null && _listeners.Remove(forgotten, out var unused))
                 unused.ForEach(listener => listener.Dispose());
             await OpenAsync(route, isInHub: spec.Host is not null, cancel);
@@ -153,7 +155,7 @@ sealed class OutboundRelay(
                 var listener = isInHub
                     ? await broker.BindAsync(BrokerVerb.HubSocket, at, cancel) : await broker.ListenAsync(at, cancel);
                 _listeners[route.Host].Add(listener);
-                Own(AcceptAsync(listener, new(route.Host, port)));
+                Own(AcceptAsync(listener, new(route.Host, port, IsPrivate: route.IsPrivate)));
             }
             catch (SocketException fault) when (fault.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
@@ -195,6 +197,11 @@ sealed class OutboundRelay(
                 await Resolver.ServeAsync(queries, _stop.Token);
                 return;
             }
+            if (target.IsPrivate)
+            {
+                await TunnelAsync(app, target);
+                return;
+            }
             await using var remote = await ConnectAsync(target);
             await using var local = spec.WrapOutbound(new NetworkStream(app));
             await Task.WhenAll(
@@ -221,6 +228,22 @@ sealed class OutboundRelay(
         }
     }
 
+    async Task TunnelAsync(Socket app, OutboundTarget target)
+    {
+        var own = spec.PrivateNames!;
+        try
+        {
+            if (!await OutboundGate.TryPassAsync(spec, _abort.Token))
+                throw new IOException(OutboundGate.Failure);
+            var use = new LinkUse(own.App, own.Serial, target.Host, target.Port);
+            await own.ServeAsync(new NetworkStream(app), use, _abort.Token);
+        }
+        catch (Refusal refusal) when (refusal.Code != Refusal.Denied)
+        {
+            throw new IOException(refusal.Message, refusal);
+        }
+    }
+
     /// <returns>Null for the resolver.</returns>
     OutboundTarget? TargetOf(IPEndPoint destination)
         => destination.Address.Equals(OutboundNames.ResolverOf(spec.Host)) ? null : _addresses.Require(destination);
@@ -232,7 +255,7 @@ sealed class OutboundRelay(
         limit.CancelAfter(ConnectTimeMax);
         if (!await OutboundGate.TryPassAsync(spec, limit.Token))
             throw new IOException(OutboundGate.Failure);
-        var (host, port, chosen) = target;
+        var (host, port, chosen, _) = target;
         var rules = access.Latest?.Invoke() ?? access.Rules;
         var allowed = rules == access.Rules ? names : new(rules, spec.Outbound, spec.Host);
         if (allowed != names && !allowed.Opens(host, port))

@@ -5,10 +5,11 @@ namespace QuilActors.Sandbox;
 
 /// <summary>The name server of one sandbox. A name that the lists do not allow never leaves the node. The kernel
 /// redirects all datagrams for the outside here.</summary>
-/// <param name="lookUp">The addresses at which the sandbox reaches an allowed name.</param>
+/// <param name="lookUp">The addresses at which the sandbox reaches an allowed name, or a private one with its
+/// ports.</param>
 sealed class SandboxResolver(
     ProcessSpec spec, OutboundNames names, IOutboundNetwork network,
-    Func<string, CancellationToken, Task<IPAddress[]>> lookUp, Action<string> note)
+    Func<string, IReadOnlyList<int>?, CancellationToken, Task<IPAddress[]>> lookUp, Action<string> note)
 {
     const int LookupsMax = 64;
 
@@ -61,6 +62,8 @@ sealed class SandboxResolver(
             return reverse;
         if (spec.FindService(query.Name) is { } service)
             return query.Answer(service);
+        if (spec.PrivateNames?.PortsOf(query.Name) is { } ports)
+            return query.WantsIpv4 ? query.Answer(await lookUp(query.Name, ports, stop)) : query.Answer();
         if (query.IsForwarded ? names.AllowsRecordsOf(query.Name) : names.Allows(query.Name))
             return query.IsForwarded || query.WantsIpv4 ? await AskOutsideAsync(query, stop) : query.Answer();
         if (names.MeansService(query.Name))
@@ -76,7 +79,7 @@ sealed class SandboxResolver(
         {
             return Interlocked.Increment(ref _lookups) > LookupsMax ? Fail($"{LookupsMax} lookups are under way")
                 : !await OutboundGate.TryPassAsync(spec, stop) ? Fail(OutboundGate.Failure)
-                : query.WantsIpv4 ? query.Answer(await lookUp(query.Name, stop))
+                : query.WantsIpv4 ? query.Answer(await lookUp(query.Name, null, stop))
                 : await network.QueryAsync(query, stop) is { } response ? query.Relay(response)
                 : Fail("no name server in the node's /etc/resolv.conf answers");
         }
@@ -101,8 +104,10 @@ sealed class SandboxResolver(
         }
     }
 
-    string WhyNot(string name) => !spec.IsInternal ? names.WhyNot(name)
-        : $"connections to {name} are not allowed; the service needs a network without `internal: true`";
+    string WhyNot(string name) => spec.IsInternal
+        ? $"connections to {name} are not allowed; the service needs a network without `internal: true`"
+        : names.WhyNot(name) + (name.EndsWith(AppLink.Domain, StringComparison.Ordinal) && spec.PrivateNames is { } own
+            ? $"; to reach another app, run `quil app link add {own.App} OTHER`" : "");
 
     byte[] NoSuchService(DnsQuery query)
     {

@@ -26,6 +26,34 @@ public sealed class OutboundRelayTests
     [SandboxFact]
     public Task The_lists_also_work_without_nftables() => RelayAsync(redirects: false);
 
+    [SandboxFact]
+    public async Task A_private_name_leads_into_its_tunnel_and_never_outside()
+    {
+        foreach (var redirects in (bool[])[true, false])
+        {
+            var network = new EchoNetwork();
+            await using var box = new TestSandbox { Outbound = new(new([]), network) { Redirects = redirects } };
+            var names = new PrivateNames("reports", 1, name => name is ['d', 'b', ..] ? [5432] : null, HasAny: true)
+            {
+                ServeAsync = async (socket, use, cancel) =>
+                {
+                    if (use.Name == "db.gone.internal")
+                        throw new Refusal(Refusal.Denied, "no link");
+                    await socket.CopyToAsync(Stream.Null, cancel);
+                    await socket.WriteAsync(Encoding.ASCII.GetBytes($"{use}"), cancel);
+                },
+            };
+            var spec = Shell("python3 client.py db.shop.internal:5432 api.internal:80 db.gone.internal:5432");
+
+            var lines = await box.RunAsync(spec with { PrivateNames = names }, TestArchive.Tar($"client.py={Client}"));
+
+            Assert.Equal(["/reports/1/db.shop.internal/5432", "failed api.internal", "failed db.gone.internal"],
+                lines.Where(line => !line.StartsWith("OutboundDenied: ", StringComparison.Ordinal)));
+            Assert.Contains(lines, line => line.Contains("`quil app link add reports OTHER`"));
+            Assert.Empty(network.Targets);
+        }
+    }
+
     static async Task RelayAsync(bool redirects)
     {
         string[] both = ["https://*.example", "tcp://127.0.0.9:443", "tcp://localhost:5432", "tcp://127.0.0.1:5432",

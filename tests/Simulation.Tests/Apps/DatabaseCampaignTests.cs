@@ -15,6 +15,7 @@ public sealed class DatabaseCampaignTests
     [InlineData("databases")]
     [InlineData("volumes")]
     [InlineData("stacks")]
+    [InlineData("links")]
     public void The_first_seeds_pass_and_are_deterministic(string scenario)
     {
         var result = new Campaign(Shipped(scenario), new SimCatalog()).Run(1, 2);

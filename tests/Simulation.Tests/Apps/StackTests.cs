@@ -82,7 +82,7 @@ public sealed class StackTests : ProcessTest
         var last = Net.Await(() => Task.WhenAll(answers))[^1];
 
         Assert.Equal(["no such table"], failed.Output);
-        Assert.Equal(["db", "site", "site", "fail", "site"], Started);
+        Assert.Equal(["db", "site", "site", "fail"], Started);
         Assert.Empty(Net.Apps.Volumes.Restores);
         World.After(TimeSpan.Zero, () => db.Node.Crash(CrashMode.KeepJournal));
         Net.Run(20);
@@ -90,10 +90,11 @@ public sealed class StackTests : ProcessTest
     }
 
     [Fact]
-    public void An_app_from_source_gets_the_exports_and_between_its_starts_a_service_answers_nothing()
+    public void An_app_with_a_volume_gets_the_exports_and_between_its_starts_a_service_answers_nothing()
     {
         var exports = new Dictionary<string, string> { ["URL"] = $"db://{AppStack.Password}" };
-        RollOut(Deploy(WithWorker with { Release = "migrate", Stack = new([Db with { Exports = exports }]) }));
+        var code = WithWorker with { Release = "migrate", Volumes = ["/files"] };
+        RollOut(Deploy(code with { Stack = new([Db with { Exports = exports }]) }));
         var (db, worker) = (Find("db"), Find("work").Spec);
         Assert.Equal(["db", "migrate", "serve", "work"], Started);
         Assert.Equal($"db://{SimVolumeFile.Password}", worker.Environment["URL"]);

@@ -25,7 +25,7 @@ sealed class InstanceDatabase(LocalInstance instance, bool holdsVolume) : IDispo
     IDatabaseSession? Owned => instance.Assigned.OwnsLog ? Session : null;
 
     /// <returns>False while the database is not available to this instance.</returns>
-    public bool TryTakeSlot() => !instance.Assigned.Generation.HasLog
+    public bool TryTakeSlot() => instance.Assigned.IsStateless
         || (_hasSlot = instance.Assigned.OwnsLog ? _slot.TryOwn() : (Session = _slot.TryJoin()) is not null);
 
     public async Task OpenAsync(Func<Task<IDatabaseSession>> start)

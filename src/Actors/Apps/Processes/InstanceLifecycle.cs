@@ -29,7 +29,7 @@ sealed class InstanceLifecycle(
 
     bool IsStopping => instance.Goal == InstanceGoal.Stop;
 
-    bool HasVolume => instance.Assigned.Generation.HasVolume;
+    bool HasVolume => instance.Assigned is { Generation.HasVolume: true, IsStateless: false };
 
     /// <summary>Whether its node or its volume's helper has ended under it, so that it needs a full restore.</summary>
     bool HasLostCopy => HasVolume
@@ -63,12 +63,14 @@ sealed class InstanceLifecycle(
     {
         try
         {
-            var app = _app ??= await FindAppAsync();
+            // The version with which the services have started may be gone by now.
+            var app = _app = _app is null || instance.Assigned.HoldsServices ? await FindAppAsync() : _app;
             await PrepareAsync(app);
             if (instance.Goal == InstanceGoal.Prepare || instance.Assigned.IsOneOff)
                 instance.Enter(InstanceState.Prepared);
             await _changes.UntilAsync(
                 () => IsStopping || (instance.Goal == InstanceGoal.Run && instance.Console is not { Command: null }));
+            app = await WithPasswordsAsync(app);
             // The table does not know of the stop, and would use up the rollout's only release attempt.
             if (instance.App.IsNodeStopping)
                 return null;
@@ -95,6 +97,16 @@ sealed class InstanceLifecycle(
             scope.System.Log.Error(fault, "an instance of {0} failed", instance.App.Name);
             return new(Refusal.Failed, fault.Message);
         }
+    }
+
+    /// <summary>It starts without one that takes too long, and again once that has come.</summary>
+    async Task<DeployedApp> WithPasswordsAsync(DeployedApp app)
+    {
+        await _changes.UntilAsync(() => IsStopping
+            || ServicePasswords.UsedBy(instance.Assigned, Latest()).All(one => one.Value != ""), ProcessRules.StartMax);
+        return Latest();
+
+        DeployedApp Latest() => app.WithLinksOf(instance.App.Current ?? app);
     }
 
     VolumePrimary? VolumeOf(DeployedApp app) => !HasVolume ? null
@@ -194,7 +206,9 @@ sealed class InstanceLifecycle(
             throw new Refusal(Declined, problem);
         if (HasVolume && await scope.Ports.Databases!.FindVolumeProblemAsync(Background.Stopping) is { } unsupported)
             throw new Refusal(Declined, unsupported);
-        await UnpackAsync(ports, process);
+        if (app.Links is [_, ..] && !(await ports.Sandbox.SupportAsync(Background.Stopping)).IsIsolated)
+            throw new Refusal(Declined, "a link needs the sandbox, which quil.apps.sandbox switches off");
+        await UnpackAsync(ports, instance.Assigned.IsBesideServices ? process with { Stack = null } : process);
     }
 
     bool MayMove() => instance.Assigned is { IsOneOff: false, SharesDatabase: false, Generation.Id: var generation }

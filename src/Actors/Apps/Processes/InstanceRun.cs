@@ -70,7 +70,9 @@ sealed class InstanceRun(
         {
             var services = await stack.StartAsync(ThrowIfInterrupted)
                 ? new StackWatch(instance, stack.Running!, UntilAsync) : null;
-            if (services is not null && !_settings.HasOwnCode)
+            if (services is not null && instance.Assigned.HoldsServices)
+                await HoldServicesAsync(services);
+            else if (services is not null && !_settings.HasOwnCode)
                 await ServeStackAsync(services);
             else if (services is not null)
                 await (IsLive() ? services.AwaitStartOrErrorAsync() : services.AwaitStartAsync(TimeSpan.Zero));
@@ -155,6 +157,22 @@ sealed class InstanceRun(
             instance.Enter(InstanceState.Ready);
             await SwitchAsync();
         }
+        await WatchAsync(services, began);
+    }
+
+    /// <summary>The app's code starts once this instance is ready, and makes the switch. It ends only by an exception.
+    /// </summary>
+    async Task HoldServicesAsync(StackWatch services)
+    {
+        var began = Now;
+        await database.AttachAsync();
+        await (IsLive() ? services.AwaitStartOrErrorAsync() : services.AwaitStartAsync(TimeSpan.Zero));
+        await UntilAsync(() => !stack.OwesPassword, ProcessRules.StartMax);
+        await WatchAsync(services, began);
+    }
+
+    async Task WatchAsync(StackWatch services, TimeSpan began)
+    {
         while (true)
         {
             await services.RouteAsync(_settings.Idle is null ? DiskPoll : IdlePoll);
@@ -186,7 +204,7 @@ sealed class InstanceRun(
     async Task<ProcessSpec> SpecOfAsync(string name, IReadOnlyList<string> command)
     {
         var (url, aws) = (scope.Ports.UrlOf(app.Name), scope.AwsVariablesOf(app));
-        var spec = InstanceSpecs.Of(app, command, aws, instance.Node, stack.Running?.Specs.Exports, url) with
+        var spec = InstanceSpecs.Of(app, command, aws, instance.Node, stack.Exports, url) with
         {
             DataFolder = database.Session is { Volume: null, Folder: var folder } ? folder : null,
             SeedsData = instance.Assigned.OwnsLog,
@@ -341,9 +359,9 @@ sealed class InstanceRun(
         try
         {
             // After an exit, responses may still be on their way to the clients.
-            var isPlanned = instance.Goal == InstanceGoal.Stop && database.Session is null;
+            var isPlanned = instance.Goal == InstanceGoal.Stop;
             if (instance.Endpoint is { } endpoint && !database.IsLost)
-                await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping);
+                await endpoint.DrainAsync(() => !isPlanned || instance.App.IsNodeStopping || DelaysRequests());
             database.Unshare();
             var grace = instance.App.IsNodeStopping ? ProcessRules.TerminateMax
                 : _settings.StopTime ?? AppProcess.DefaultStopTime;
@@ -353,10 +371,16 @@ sealed class InstanceRun(
         finally
         {
             (instance.Endpoint, instance.Link, _sandbox) = (null, null, null);
+            _changes.Notify();
             if (sandbox is not null)
                 await sandbox.DisposeAsync();
         }
     }
+
+    /// <summary>Whether new requests wait until this instance has stopped.</summary>
+    bool DelaysRequests() => instance.Assigned.IsBesideServices
+        ? IsLive() && instance.Plan?.Primary() is { Goal: InstanceGoal.Stop } or { Status.IsLeaving: true }
+        : database.Session is not null && instance.Plan?.Live?.RollsCode != true;
 
     async Task PauseAsync(TimeSpan time) => await WhileRunningAsync(() => false, time);
 
@@ -366,7 +390,7 @@ sealed class InstanceRun(
 
     Refusal EndOf(ProcessExit exit)
     {
-        var isTask = exit.IsSuccess && instance is { IsCandidate: false, Assigned.IsMain: false }
+        var isTask = exit.IsSuccess && instance is { IsCandidate: false, Assigned: { IsMain: false, IsWeb: false } }
             && !WorkerTypes.IsWorker(instance.Assigned.Type);
         return new(isTask ? Finished : $"{exit.Cause}", $"{instance.Name} {exit.Message}");
     }
@@ -383,6 +407,11 @@ sealed class InstanceRun(
             throw ProcessCalls.PlanChanged();
         database.ThrowIfEnded();
         stack.ThrowIfEnded();
+        // A rollout would replace this instance anyway.
+        if (instance is { Assigned.IsOneOff: false, App.Current: { Plan.Rollout: null } current }
+            && ServicePasswords.UsedBy(instance.Assigned, app)
+                .Any(one => current.ServicePasswords.GetValueOrDefault(one.Key, one.Value) != one.Value))
+            throw new Refusal(ProcessCalls.Outdated, "the password of a service has changed");
     }
 
     void Log(string source, string text) => scope.Log(app, $"[{source}] {text}");

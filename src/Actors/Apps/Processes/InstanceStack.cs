@@ -6,13 +6,15 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>The app's services during one run of an instance. The instance that owns the volume owns them too, and
-/// the others join their network. Disposing kills them, unless they were parked for the next instance.</summary>
+/// the others on its machine join their network. Disposing kills them, unless they were parked for the next instance.
+/// </summary>
 sealed class InstanceStack(InstanceScope scope, LocalInstance instance, DeployedApp app, InstanceDatabase database)
     : IDisposable
 {
     const int PasswordBytes = 16, PasswordBytesMax = 1_024;
 
-    static readonly TimeSpan DependencyPoll = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan DependencyPoll = TimeSpan.FromSeconds(1), SharePause = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan HandoverWaitMax = TimeSpan.FromMilliseconds(500);
 
     readonly AppProcess _settings = app.Manifest.Process!;
 
@@ -21,12 +23,22 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
     bool _isOwner;
     LocalService? _entered;
 
-    /// <summary>Null if the version has no services.</summary>
+    /// <summary>Null if the version has no services, or they run on another machine.</summary>
     public RunningStack? Running { get; private set; }
 
-    /// <summary>What the output of the instance's process waits for; null if the app has no data.</summary>
-    public Func<Task>? Gate => _entered is not null ? Running!.PassGateAsync
-        : database.Session is { } session ? session.Gate.WaitAsync : null;
+    /// <summary>What the output of the instance's process waits for. It is null if the process cannot learn of a write
+    /// before that is replicated.</summary>
+    public Func<Task>? Gate => database.Session is { } session ? session.Gate.WaitAsync
+        : Running is { } joined ? joined.PassGateAsync : null;
+
+    /// <summary>The variables that the services give to the app's own processes.</summary>
+    public Dictionary<string, string>? Exports => !instance.Assigned.IsBesideServices ? Running?.Specs.Exports
+        : new ServiceSpecs(app, app.ServicePasswords.GetValueOrDefault(app.Name, ""), scope.AwsVariablesOf(app), "")
+            .Exports;
+
+    /// <summary>Whether the table wants the password of the services, and has none or another.</summary>
+    public bool OwesPassword => _isOwner && database.IsAttached && Running is { HasEnded: false } stack
+        && instance.App.Current?.ServicePasswords.GetValueOrDefault(app.Name) is { } shared && shared != stack.Password;
 
     /// <summary>The service in which a one-off command runs; null for the app's own code.</summary>
     StackService? CommandService => (instance.Console, _settings.Stack) switch
@@ -61,9 +73,16 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
     {
         if (_settings.Stack is null)
             return false;
+        if (instance.Assigned.IsBesideServices)
+        {
+            await JoinIfHereAsync(throwIfInterrupted);
+            return false;
+        }
         if (!_isOwner)
         {
             Running = instance.App.Stack ?? throw ProcessCalls.PlanChanged();
+            if (instance.Assigned.Generation.RollsCode && CommandService is null)
+                Enter(service: null);
             return false;
         }
         var isRestart = instance.IsCandidate && Running?.Specs.App is { } earlier && earlier.Version == app.Version
@@ -81,6 +100,7 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
         Running ??= instance.App.Stack = new(instance.App, session.Volume!, RandomText(), password) { Specs = specs };
         (Running.Specs, Running.TakenFiles) = (specs, instance.FilesToTake);
         Running.OpenGate(session.Gate);
+        Background.Run(() => SharePasswordAsync(Running));
         if (CommandService is { } target)
         {
             if (instance.Plan?.Live is null)
@@ -90,8 +110,8 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
         if (maintenance is not null)
             await new MaintenanceRun(scope, instance, Running).RunAsync(maintenance, throwIfInterrupted);
         var completed = instance.IsCandidate ? [] : instance.Plan?.Completed?.Split(' ') ?? [];
-        var applying = Running.ApplyAsync(
-            specs.Stack.Services, service => isRestart && service.Exports.Count == 0, completed, throwIfInterrupted);
+        var applying = Running.ApplyAsync(specs.Stack.Services, service => isRestart && service.Exports.Count == 0,
+            completed, throwIfInterrupted, overlaps: instance.IsCandidate && !await WouldLoseFilesAsync(Running));
         // The endpoint of a changed web service is closed by now. Other members need not wait for a slow stop.
         instance.Status = instance.Status with { IsServing = Running.Endpoint is not null };
         await applying;
@@ -118,7 +138,8 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
         });
     }
 
-    public ProcessSpec Place(ProcessSpec spec) => Running?.Place(spec, _hostName) ?? spec;
+    public ProcessSpec Place(ProcessSpec spec) => Running?.Place(spec, _hostName)
+        ?? spec with { PrivateNames = instance.App.PrivateNames(_settings.Stack) };
 
     public void ThrowIfEnded()
     {
@@ -152,6 +173,8 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
             await database.DetachAsync();
             return;
         }
+        if (instance is { Assigned.HoldsServices: true, Goal: InstanceGoal.Stop })
+            await AwaitCodeAsync();
         database.Unshare();
         await instance.App.Changes.UntilAsync(() => database.IsLost || instance.App.Database.Users == 1);
         var parks = database is { IsAttached: true, IsLost: false } && instance.App.KeepsStack(scope.Self);
@@ -173,8 +196,59 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
             Running?.End();
     }
 
-    /// <summary>The command then writes and answers as its service does, through any number of sessions.</summary>
-    void Enter(LocalService service)
+    /// <summary>A web service that restarts unchanged keeps its files, so it must end before it starts again.</summary>
+    async Task<bool> WouldLoseFilesAsync(RunningStack stack)
+        => stack.Endpoint is { } web && await web.Link.Process.FindWrittenAsync(_settings.Scratch ?? []) is [_, ..];
+
+    /// <summary>In the services' network, a query needs no tunnel, and only the response waits for replication.
+    /// </summary>
+    async Task JoinIfHereAsync(Action throwIfInterrupted)
+    {
+        var here = instance.App;
+        await here.Changes.UntilAsync(() =>
+        {
+            throwIfInterrupted();
+            return AreReady() || instance.Plan?.Primary()?.Member != scope.Self;
+        }, ProcessRules.StartMax);
+        Running = AreReady() ? here.Stack : null;
+
+        bool AreReady() => here is { Stack.HasEnded: false, Database.Shared: not null } && here.Instances.Any(one
+            => one is { Assigned.OwnsLog: true, Goal: InstanceGoal.Run, Status.State: InstanceState.Ready });
+    }
+
+    /// <summary>Open requests and shutdown handlers may still need the services.</summary>
+    async Task AwaitCodeAsync()
+    {
+        var here = instance.App;
+        var limit = ProcessRules.DrainMax + (_settings.StopTime ?? AppProcess.DefaultStopTime);
+        // Without a handover, as when all members stop, the plan does not change.
+        if (!here.IsNodeStopping)
+            await here.Changes.UntilAsync(() => !IsUsedElsewhere() || here.IsNodeStopping, limit);
+        else if (await here.Changes.UntilAsync(() => !IsUsedElsewhere() || instance.IsHandedOver, HandoverWaitMax))
+            await here.Changes.UntilAsync(() => !IsUsedElsewhere(), ProcessRules.ShortDrainMax);
+        await here.Changes.UntilAsync(() => database.IsLost || !here.Instances.Any(one
+            => one is { Assigned.IsBesideServices: true, Goal: InstanceGoal.Stop, Link: not null }));
+
+        bool IsUsedElsewhere() => !database.IsLost && instance is { Planned: not null, Plan: { } plan }
+            && plan.Instances.Exists(one
+                => one is { IsBesideServices: true, Goal: not InstanceGoal.Prepare } && one.Member != scope.Self);
+    }
+
+    async Task SharePasswordAsync(RunningStack stack)
+    {
+        var changes = instance.App.Changes;
+        while (await changes.UntilAsync(() => OwesPassword || !IsOwner()) && IsOwner())
+        {
+            await scope.AskTableAsync(ProcessCalls.SharePassword(instance.Caller, stack.Password));
+            await changes.UntilAsync(() => !OwesPassword, SharePause);
+        }
+
+        bool IsOwner() => _isOwner && !stack.HasEnded;
+    }
+
+    /// <summary>The command then writes and answers as the services do, through any number of sessions.</summary>
+    /// <param name="service">Null if it runs in the app's own code.</param>
+    void Enter(LocalService? service)
     {
         _entered = service;
         database.Leave();

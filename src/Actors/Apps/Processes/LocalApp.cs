@@ -59,6 +59,11 @@ sealed class LocalApp(string name, long serial, AppDirectory directory, ChangeSi
     public IReadOnlyList<string> UnreportedPaths()
         => Current?.Manifest.Process is { } process ? [.. process.Scratch ?? [], .. ImageStack.VolumesOf(process)] : [];
 
+    /// <param name="services">Those of its own that a sandbox reaches through a tunnel; null for none.</param>
+    public PrivateNames PrivateNames(AppStack? services = null) => new(name, Serial,
+        host => services?.Find(host)?.Ports ?? LinkRules.Find(Current, host)?.Ports,
+        services is not null || Current?.Links is [_, ..]);
+
     public uint NextTurn() => Interlocked.Increment(ref _turn);
 
     public int CountWaiting(int change) => Interlocked.Add(ref _waiting, change);

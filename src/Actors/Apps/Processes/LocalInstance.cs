@@ -8,38 +8,44 @@ namespace QuilActors.Actors.Apps;
 [Secret]
 sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Action onStatus)
 {
+    volatile AppInstance _assigned = assigned;
     volatile bool _isHandedOver;
 
     public LocalApp App => app;
 
-    /// <summary>As it was when its actor started.</summary>
-    public AppInstance Assigned => assigned;
+    /// <summary>As it was when its actor started. Only one that holds services passes from generation to generation.
+    /// </summary>
+    public AppInstance Assigned
+        => _assigned.HoldsServices && Planned is { Generation: var current } && current != _assigned.Generation
+            ? _assigned = _assigned with { Generation = current } : _assigned;
 
-    public string Name => assigned.Name;
+    public string Name => _assigned.Name;
 
     public string Node => node;
 
     /// <summary>Identifies it in table calls.</summary>
-    public ProcessRequest Caller => ProcessRequest.Of(app.Name, assigned, node);
+    public ProcessRequest Caller => ProcessRequest.Of(app.Name, _assigned, node);
 
     public ProcessPlan? Plan => app.Current?.Plan;
 
     /// <summary>As it is in the plan now; null once it is no longer assigned to this member.</summary>
-    public AppInstance? Planned => Plan?.Find(assigned.Id) is { } one && one.Member == assigned.Member ? one : null;
+    public AppInstance? Planned => Plan?.Find(_assigned.Id) is { } one && one.Member == _assigned.Member ? one : null;
 
     public InstanceGoal Goal
         => app.IsNodeStopping || Console?.IsAbandoned == true ? InstanceGoal.Stop : Planned?.Goal ?? InstanceGoal.Stop;
 
-    public bool IsCandidate => Plan?.IsCandidate(assigned) == true;
+    public bool IsCandidate => Plan?.IsCandidate(Assigned) == true;
 
     /// <summary>The files with which the new folders of its volume start; null for none.</summary>
     public KeptFiles? FilesToTake => IsCandidate ? app.Stopped.Of(Plan?.Rollout?.TakesFiles?.Instance) : null;
 
     public bool IsAdmitted { get; set; }
 
+    public bool IsHandedOver => _isHandedOver;
+
     public InstanceStatus Status
     {
-        get => field ?? InstanceStatus.Pending with { Restarts = assigned.Status.Restarts };
+        get => field ?? InstanceStatus.Pending with { Restarts = _assigned.Status.Restarts };
         set
         {
             if (value == field)
@@ -77,7 +83,9 @@ sealed class LocalInstance(LocalApp app, AppInstance assigned, string node, Acti
     /// <summary>Says whether another member should take it over.</summary>
     public void HandOver(bool isWanted)
     {
-        if (Interlocked.Exchange(ref _isHandedOver, isWanted) != isWanted)
-            onStatus();
+        if (Interlocked.Exchange(ref _isHandedOver, isWanted) == isWanted)
+            return;
+        onStatus();
+        app.Changes.Notify();
     }
 }

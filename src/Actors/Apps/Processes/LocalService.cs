@@ -14,6 +14,10 @@ sealed class LocalService(StackService settings, ServiceSpecs specs)
 
     public string Name => Settings.Name;
 
+    /// <summary>Names its actor and its address. It differs from that of a predecessor that runs on beside it.
+    /// </summary>
+    public string Key { get; set; } = settings.Name;
+
     public string Fingerprint { get; } = specs.FingerprintOf(settings);
 
     public ProcessSpec Spec { get; } = specs.SpecOf(settings);

@@ -60,8 +60,11 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
 
     ServiceUse? TryEnterService(LocalApp app, string service)
     {
-        if (app.Stack?.Find(service) is not { Link: { } link, Status: var status } found
+        if (app.Stack?.FindServing(service) is not { Link: { } link, Status: var status } found
             || app.Current is not { Plan: { } plan } current || !(found.WasLive || KeepsWrites(app, plan)))
+            return null;
+        // A database that recovers refuses its clients, who would rather wait.
+        if (status.State == ServiceState.Starting && found.Settings.Exports.Count > 0)
             return null;
         // It counts as a request only to keep an app awake, because that also delays each deploy.
         var maySleep = current.Manifest.Process is { Idle: not null, HasWeb: true };

@@ -14,7 +14,8 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 {
     /// <summary>A service keeps its address through restarts and deploys, since other programs cache it.</summary>
     readonly Dictionary<string, int> _numbers = [];
-    volatile IReadOnlyList<LocalService> _services = [];
+    volatile IReadOnlyList<LocalService> _services = [], _all = [];
+    volatile LocalService? _outgoing;
     volatile IOutputGate? _gate;
     volatile bool _isParked, _hasEnded;
 
@@ -27,10 +28,13 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public IReadOnlyList<LocalService> Services => _services;
 
+    /// <summary>Also the web services of earlier versions, which may still have requests.</summary>
+    public IReadOnlyList<LocalService> All => _all;
+
     public IReadOnlyList<ServiceStatus> Statuses => [.. _services.Select(service => service.Status)];
 
     /// <summary>That of the web service, if it takes requests. It outlasts the instances, like the service.</summary>
-    public WebEndpoint? Endpoint => _services.FirstOrDefault(service => service.WebPort != 0)
+    public WebEndpoint? Endpoint => (_outgoing ?? _services.FirstOrDefault(service => service.WebPort != 0))
         is { IsStopping: false, Endpoint: { IsOpen: true } open } ? open : null;
 
     /// <summary>For the first start of the app's own image; see <see cref="ProcessSpec.TakenFiles"/>.</summary>
@@ -43,9 +47,22 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public bool HasEnded => _hasEnded;
 
-    public bool IsGone => _hasEnded && !_services.Any(service => service.IsActive);
+    public bool IsGone => _hasEnded && !_all.Any(service => service.IsActive);
 
     public LocalService? Find(string name) => _services.FirstOrDefault(service => service.Name == name);
+
+    /// <summary>The earlier web service keeps the name until its successor is live.</summary>
+    public LocalService? FindServing(string name) => _outgoing is { } web && web.Name == name ? web : Find(name);
+
+    /// <summary>Lets the earlier web service finish its requests, and stop.</summary>
+    public void RetireOutgoing()
+    {
+        if (Interlocked.Exchange(ref _outgoing, null) is not { } web)
+            return;
+        web.Stop();
+        web.Files.Discard();
+        app.Changes.Notify();
+    }
 
     /// <summary>The service's process, behind the stack's output gate; null while it has none.</summary>
     public IInstanceLink? LinkOf(string service) => Find(service)?.Link;
@@ -61,10 +78,11 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         return true;
     }
 
-    /// <summary>Gives a sandbox the volume, and an address until <see cref="Release"/>.</summary>
+    /// <summary>Gives a sandbox its private names, and an address until <see cref="Release"/>.</summary>
     public ProcessSpec Place(ProcessSpec spec, string name) => spec with
     {
-        Volume = spec.Volume ?? new(volume, []),
+        Volume = spec.Volume ?? (spec.Container is { IsService: true } ? new(volume, []) : null),
+        PrivateNames = spec.IsInternal ? null : app.PrivateNames(),
         Host = new(network, NumberOf(name)),
         FindService = host => Resolve(host, spec.Networks),
         FindName = address => NameOf(address, spec.Networks),
@@ -119,10 +137,20 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     /// <param name="restarts">Whether an unchanged service restarts too.</param>
     /// <param name="completed">Those that have run for this generation, and do not start again.</param>
     /// <param name="throwIfInterrupted">Is called while it waits.</param>
+    /// <param name="overlaps">Whether a web service without data may serve on until <see cref="RetireOutgoing"/>.
+    /// </param>
     public async Task ApplyAsync(
         IEnumerable<StackService> services, Func<StackService, bool> restarts, string[] completed,
-        Action throwIfInterrupted)
+        Action throwIfInterrupted, bool overlaps = false)
     {
+        if (_outgoing is { } unreplaced)
+        {
+            // Its successor has failed with its rollout.
+            Find(unreplaced.Name)!.Stop();
+            Find(unreplaced.Name)!.Files.Discard();
+            _services = [.. _services.Select(one => one.Name == unreplaced.Name ? unreplaced : one)];
+            _outgoing = null;
+        }
         var wanted = services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
         foreach (var job in wanted.Where(service => completed.Contains(service.Name)))
             job.Supervision.Enter(ServiceState.Completed);
@@ -130,26 +158,37 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
             from next in wanted
             where Find(next.Name)?.RunsAs(next) == true && !restarts(next.Settings)
             select next.Settings);
-        await StopAsync([.. _services.Where(service => !kept.Contains(service.Name))], () =>
+        var stopped = _services.Where(service => !kept.Contains(service.Name)).ToList();
+        var outgoing = overlaps ? stopped.Find(old => MayOverlap(old, wanted, stopped)) : null;
+        await StopAsync(stopped.FindAll(service => service != outgoing), () =>
         {
             throwIfInterrupted();
             return false;
         });
-        foreach (var removed in _services.Where(service => Specs.Stack.Find(service.Name) is null))
-            Release(removed.Name);
-        foreach (var old in _services)
+        var earlier = _all.Except(_services).ToLookup(service => service.IsActive);
+        foreach (var removed in earlier[false].Concat(_services.Where(one => Specs.Stack.Find(one.Name) is null)))
+            Release(removed.Key);
+        foreach (var next in wanted)
+        {
+            next.Key = next.Name != outgoing?.Name && Find(next.Name) is { } old ? old.Key
+                : Enumerable.Range(1, _all.Count + 1).Select(count => count == 1 ? next.Name : $"{next.Name}~{count}")
+                    .First(key => _all.All(other => other.Key != key));
+        }
+        foreach (var old in _services.Where(service => service != outgoing))
         {
             if (wanted.Find(next => next.Fingerprint == old.Fingerprint) is { } same)
                 same.Files = old.Files;
             else
                 old.Files.Discard();
         }
+        _outgoing = outgoing;
         _services = wanted.ConvertAll(next => kept.Contains(next.Name) ? Find(next.Name)! : next);
+        _all = [.. _services, .. earlier[true], .. outgoing is null ? [] : (LocalService[])[outgoing]];
         app.Changes.Notify();
     }
 
     /// <summary>Stops all services gracefully, dependents first.</summary>
-    public Task StopAsync(Func<bool> givesUp) => StopAsync(_services, givesUp);
+    public Task StopAsync(Func<bool> givesUp) => StopAsync(_all, givesUp);
 
     public bool MayStop(LocalService service) => StackOrder.MayStop(service.Settings,
         _services.Where(one => one is { IsStopping: true, IsActive: true }).Select(one => one.Settings));
@@ -166,7 +205,7 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     /// <summary>Shuts the gate, and kills what still runs.</summary>
     public void End()
     {
-        foreach (var service in _services)
+        foreach (var service in _all)
         {
             service.Stop();
             service.Files.Discard();
@@ -175,10 +214,16 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         app.Changes.Notify();
     }
 
+    bool MayOverlap(LocalService old, List<LocalService> wanted, List<LocalService> stopped)
+        => old is { WasLive: true, IsStopping: false, Endpoint.IsOpen: true }
+            && wanted.Find(next => next.Name == old.Name) is { WebPort: not 0 } successor
+            && StackOrder.MayOverlap(old.Settings, successor.Settings, Specs.Stack,
+                stopped.Where(one => one != old && one.Link is not null).Select(one => one.Name));
+
     async Task StopAsync(IReadOnlyList<LocalService> services, Func<bool> givesUp)
     {
         // Open requests may still need any of the services.
-        if (services.Select(one => one.Endpoint).OfType<WebEndpoint>().FirstOrDefault() is { } web && !givesUp())
+        foreach (var web in services.Select(one => one.Endpoint).OfType<WebEndpoint>().Where(_ => !givesUp()))
             await web.DrainAsync(static () => true);
         foreach (var service in services)
             service.Stop();
@@ -203,7 +248,7 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         // A service that the next version lacks keeps its name until it has stopped.
         var leaving = _services.Select(one => one.Settings).Where(one => Specs.Stack.Find(one.Name) is null);
         return (Specs.Networks.Find(host, from) ?? ServiceRules.FindByHost(leaving, host)) is { } found
-            ? StackHost.AddressOf(NumberOf(found.Name)) : null;
+            ? StackHost.AddressOf(NumberOf(FindServing(found.Name)?.Key ?? found.Name)) : null;
     }
 
     string? NameOf(IPAddress address, IReadOnlyList<string>? from)
@@ -211,7 +256,7 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         lock (_numbers)
         {
             return _numbers.FirstOrDefault(one => StackHost.AddressOf(one.Value).Equals(address)).Key is { } service
-                ? Specs.Networks.FullNameOf(service, from) : null;
+                ? Specs.Networks.FullNameOf(service.Split('~')[0], from) : null;
         }
     }
 }

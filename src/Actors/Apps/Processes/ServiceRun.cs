@@ -67,6 +67,8 @@ sealed class ServiceRun(InstanceScope scope, RunningStack stack, LocalService se
             await WatchAsync(sandbox);
             if (!IsInterrupted && sandbox.Exit is { } exit)
                 return exit;
+            if (service is { IsStopping: true, Endpoint: { IsOpen: true } replaced } && !stack.HasEnded)
+                await replaced.DrainAsync(() => stack.HasEnded || stack.App.IsNodeStopping);
             await changes.UntilAsync(() => stack.HasEnded || sandbox.Exit is not null || stack.MayStop(service));
             await sandbox.TerminateAsync(_settings.StopGrace ?? ProcessRules.TerminateMax, () => stack.HasEnded);
             return null;
@@ -88,7 +90,7 @@ sealed class ServiceRun(InstanceScope scope, RunningStack stack, LocalService se
         _rules.Enter(ServiceState.Starting);
         var ports = scope.Ports.Processes!.Value;
         await ports.UnpackAsync(_settings);
-        var spec = stack.Place(service.Spec, service.Name) with
+        var spec = stack.Place(service.Spec, service.Key) with
         {
             KeptFiles = service.Files,
             TakenFiles = _settings.IsApp ? stack.TakenFiles : null,

@@ -45,13 +45,13 @@ sealed class StackActor : BackoffSupervisor, IInspectable
     void Update()
     {
         var stack = _app.Stack;
-        var wanted = stack?.Services ?? [];
+        var wanted = stack?.All ?? [];
         foreach (var gone in _kept.Except(wanted))
-            Release(gone.Name);
+            Release(gone.Key);
         foreach (var added in wanted.Except(_kept))
-            Keep(added.Name, () => ServiceActor.Props(_scope, stack!, added));
+            Keep(added.Key, () => ServiceActor.Props(_scope, stack!, added));
         _kept = wanted;
-        Background.Pipe(() => _app.Changes.UntilAsync(() => !wanted.SequenceEqual(_app.Stack?.Services ?? [])), Self,
+        Background.Pipe(() => _app.Changes.UntilAsync(() => !wanted.SequenceEqual(_app.Stack?.All ?? [])), Self,
             success: static _ => new ServicesChanged());
     }
 

@@ -88,6 +88,7 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
             instance.Endpoint = endpoint;
             instance.App.Changes.Notify();
         }
+        stack.RetireOutgoing();
         // The other services stay within reach while one fails.
         var isReady = Web is null || endpoint is not null || Error is not null;
         instance.Status = instance.Status with

@@ -103,13 +103,16 @@ sealed class HostRuntime
     /// <summary>Adds a line to the app's log.</summary>
     public void Log(DeployedApp app, string text) => Scope.Log(app, text);
 
-    /// <summary>Opens a stream to a member's gateway, for one connection of an app.</summary>
+    /// <inheritdoc cref="OpenAsync(HostStream, CancellationToken)"/>
+    public Task<Stream> OpenAwsAsync(CancellationToken cancel) => OpenAsync(HostStream.Aws, cancel);
+
+    /// <summary>Opens a stream to a member, for one connection of an app.</summary>
     /// <exception cref="IOException">No member answers.</exception>
-    public async Task<Stream> OpenAwsAsync(CancellationToken cancel)
+    public async Task<Stream> OpenAsync(HostStream kind, CancellationToken cancel)
     {
         try
         {
-            return await Members.TryEachAsync(prefersLeader: true, session => OpenAwsAsync(session, cancel));
+            return await Members.TryEachAsync(prefersLeader: true, session => OpenAsync(session, kind, cancel));
         }
         catch (Refusal unavailable)
         {
@@ -151,11 +154,11 @@ sealed class HostRuntime
         _removed.TrySetResult(reason);
     }
 
-    static async Task<Stream> OpenAwsAsync(MemberSession session, CancellationToken cancel)
+    static async Task<Stream> OpenAsync(MemberSession session, HostStream kind, CancellationToken cancel)
     {
         try
         {
-            return await session.Connection.OpenAsync(HostStream.Aws, cancel);
+            return await session.Connection.OpenAsync(kind, cancel);
         }
         catch (IOException failure)
         {

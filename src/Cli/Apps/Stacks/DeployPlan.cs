@@ -8,6 +8,8 @@ namespace QuilActors.Cli.Apps;
 /// <param name="Image">The app's own image, if it is pulled or built.</param>
 sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null, ImageSource? Image = null)
 {
+    public const string NoCode = "--no-code";
+
     const int PortsShownMax = 8;
 
     /// <summary>The log's first lines: what was detected, and how to choose otherwise.</summary>
@@ -50,6 +52,19 @@ sealed record DeployPlan(ProcessProject Project, ComposeProject? Compose = null,
         return flags.Image is null ? new BuildChooser(path, flags, shell).Choose()
             : flags.Method is BuildMethod.Auto or BuildMethod.Dockerfile ? LoadImage(path, flags)?.WithStatements()
             : throw new CliException(ExitCode.Usage, "Usage", $"{BuildFlags.Build} contradicts {BuildFlags.Image}");
+    }
+
+    /// <summary>An app that consists of add-ons, to which others are linked.</summary>
+    /// <param name="path">Its app.conf applies, unless that is the current folder, which may be another app's.</param>
+    public static DeployPlan LoadAddOns(string path, DeployFlags flags, ComposeFlags compose)
+    {
+        if (flags is not { Name: { } name, With: [_, ..], Image: null, Method: BuildMethod.Auto } || !compose.IsEmpty)
+        {
+            throw new CliException(ExitCode.Usage, "Usage", $"{NoCode} needs a name and a service, and builds nothing",
+                $"use it as in `quil app deploy --name db --with postgres {NoCode}`");
+        }
+        var stack = AddOns.StackOf(flags.With.Select(AddOns.Named));
+        return new(ProcessProject.Load(path, flags, new(name, stack, IgnoresConf: path == "."))!);
     }
 
     /// <param name="flags">With an image.</param>

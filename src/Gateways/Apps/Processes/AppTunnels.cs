@@ -27,7 +27,8 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
             using var use = route.Local;
             try
             {
-                using var server = await (use is null ? ForwardAsync(route.Member, app, target, cancel)
+                using var server = await (use is null
+                    ? ForwardAsync(route.Member, $"/{app.Name}/{app.Serial}/{target}", cancel)
                     : ConnectAsync(use, target, cancel));
                 await new TunnelRelay(client, server, time).RunAsync(cancel);
                 return;
@@ -52,9 +53,7 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
             using var use = (await network.RouterAsync()).TryEnter(app, ServiceOf(app, target))
                 ?? throw new ProcessFailure(CallOutcome.Unavailable, "the member has no ready instance");
             using var server = await ConnectAsync(use, target, http.RequestAborted);
-            http.Response.Headers.Upgrade = WebSocketEnd.Protocol;
-            var stream = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
-            using var client = new WebSocketEnd(WebSocket.CreateFromStream(stream, new() { IsServer = true }));
+            using var client = await AcceptAsync(http);
             await new TunnelRelay(client, server, time).RunAsync(http.RequestAborted);
         }
         catch (ProcessFailure failure)
@@ -63,10 +62,20 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
         }
     }
 
-    static string? ServiceOf(DeployedApp app, ServicePort target)
-        => app.Manifest.Process?.Stack?.Find(target.Service)?.Name;
+    public static async Task<WebSocketEnd> AcceptAsync(HttpContext http)
+    {
+        http.Response.Headers.Upgrade = WebSocketEnd.Protocol;
+        var stream = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+        return new(WebSocket.CreateFromStream(stream, new() { IsServer = true }));
+    }
 
-    static async Task<ITunnelEnd> ConnectAsync(IInstanceUse use, ServicePort target, CancellationToken cancel)
+    /// <returns>Null for the app's own web process. Any other name may be that of a service in a rollout.</returns>
+    static string? ServiceOf(DeployedApp app, ServicePort target)
+        => target.Service == AppProcess.WebType && app.Manifest.Process?.Stack?.Find(target.Service) is null
+            ? null : target.Service;
+
+    /// <exception cref="ProcessFailure">No connection was made.</exception>
+    public static async Task<ITunnelEnd> ConnectAsync(IInstanceUse use, ServicePort target, CancellationToken cancel)
     {
         try
         {
@@ -81,9 +90,10 @@ sealed class AppTunnels(ProcessNetwork network, TimeProvider time)
             use.IsStarting ? CallOutcome.Unavailable : CallOutcome.BadAnswer, $"nothing listens on {target}");
     }
 
-    async Task<ITunnelEnd> ForwardAsync(Bytes32 member, DeployedApp app, ServicePort target, CancellationToken cancel)
+    /// <exception cref="ProcessFailure">No connection was made.</exception>
+    public async Task<ITunnelEnd> ForwardAsync(Bytes32 member, string path, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://member/{app.Name}/{app.Serial}/{target}")
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://member{path}")
         {
             Headers = { Connection = { "Upgrade" }, Upgrade = { new(WebSocketEnd.Protocol) } },
         };

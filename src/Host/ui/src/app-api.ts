@@ -7,7 +7,9 @@ export interface AppNode {
 export interface App {
   name: string; version: number; isDisabled: boolean; isPublic: boolean; url?: string; nodes: AppNode[];
   serial: number; formation?: AppFormation; domains?: string[]; hasPassword?: boolean; pool?: string;
+  links?: AppLink[];
 }
+export interface AppLink { app: string; service?: string; host: string; ports: number[]; variables: string[] }
 export interface AppFormation { state: string; ready: number; wanted: number }
 export interface AppInstance {
   name: string; version: number; node?: string; state: string; since: string; restarts: number; memoryBytes?: number;

@@ -2,6 +2,7 @@ import { Action } from "./action";
 import { get, Items, may, post, send } from "./api";
 import { AppDetail } from "./app-api";
 import { deletingData, keptDataText, undeleting } from "./app-data";
+import { linkCard } from "./app-links";
 import { within } from "./app-processes";
 import { confirmed, nameField, Setting, settingRows, words } from "./app-setting-rows";
 import { previewRows, sourceRows } from "./app-source";
@@ -27,6 +28,7 @@ export function SettingsTab({ name, state }: TabProps): View {
   const isOwn = source !== undefined && !source.previewOf;
   return all(
     detail && rowsCard("Access", accessRows(detail, !source?.previewOf)), detail && domainCard(detail, certificates),
+    detail?.settings.process && !source?.previewOf && linkCard(detail),
     isOwn && rowsCard("Source", sourceRows(name, source)),
     isOwn && detail && rowsCard("Previews", previewRows(name, source)),
     detail && rowsCard("Live version", versionRows(detail)),

@@ -78,8 +78,8 @@ sealed class HostFeed(TableTransaction tx, HostRow host)
     public JsonObject Write(JsonObject entry)
     {
         var app = RegistryJson.From<AppRow>(entry["App"]);
-        var given = Begin(app, app.Version, app.Domains);
-        foreach (var field in (string[])["Manifest", "Secrets", "Commit", "Branch", "Plan"])
+        var given = Begin(app, app.Version, app.Domains, app.Links);
+        foreach (var field in (string[])["Manifest", "Secrets", "Passwords", "Commit", "Branch", "Plan"])
             given[field] = entry[field]?.DeepClone();
         given[nameof(DeployedApp.AwsVariables)]
             = AppAwsVariables.Of(tx.Account, AppFeed.ReadApp(entry), host.Key).ToJson();
@@ -91,7 +91,7 @@ sealed class HostFeed(TableTransaction tx, HostRow host)
     {
         var own = role.Plan.Instances.FindAll(one => one.Member == host.Key);
         var version = own[0].Generation.Version;
-        var given = Begin(role.App, version, domains: null);
+        var given = Begin(role.App, version, domains: null, links: null);
         // A failed rollout has removed its version.
         var manifest = tx.Rows[AppRows.VersionKey(role.App.Serial, version)] is null
             ? new() { Name = role.App.Name, Process = new() } : AppRows.Manifest(tx, role.App.Serial, version);
@@ -103,13 +103,14 @@ sealed class HostFeed(TableTransaction tx, HostRow host)
         return given;
     }
 
-    JsonObject Begin(AppRow app, int version, IReadOnlyList<string>? domains) => new()
+    JsonObject Begin(AppRow app, int version, IReadOnlyList<string>? domains, IReadOnlyList<AppLink>? links) => new()
     {
         ["App"] = RegistryJson.ToNode(
             new AppRow(app.Name, app.Serial, version, version, app.Revision, Created: 0, Changed: 0, app.IsDisabled)
             {
                 Pool = host.Pool,
                 Domains = domains,
+                Links = links,
             }),
         ["User"] = AccessKeyOwner.Write(new Principal(AppNames.User(app.Name), "", 0), ""),
     };

@@ -11,7 +11,7 @@ static class HostLimits
     public const int MemberFrameBytesMax = DatabaseLimits.ObjectBytesMax;
 
     /// <summary>Of one host. A new connection replaces the oldest, which NAT may have dropped.</summary>
-    public const int ConnectionsMax = 2, ContentStreamsMax = 128, AwsStreamsMax = 256;
+    public const int ConnectionsMax = 2, ContentStreamsMax = 128, AwsStreamsMax = 256, TunnelsMax = 1_024;
 
     /// <summary>The connections of keys that are not those of hosts, and their share for one address.</summary>
     public const int StrangersMax = 64, StrangersPerAddressMax = 16;

@@ -93,6 +93,7 @@ static class HostRights
             (ProcessCalls.Service, nameof(ProcessCalls.Launch)) => Respond(instances.Launch(Process())),
             (ProcessCalls.Service, nameof(ProcessCalls.Report)) => Respond(instances.Report(Process())),
             (ProcessCalls.Service, nameof(ProcessCalls.Switch)) => Respond(instances.Switch(Process())),
+            (ProcessCalls.Service, nameof(ProcessCalls.SharePassword)) => Respond(instances.SharePassword(Process())),
             (ProcessCalls.Service, nameof(ProcessCalls.ReportStandby)) => Respond(instances.ReportStandby(Process())),
 
             (DatabaseCalls.Service, nameof(DatabaseCalls.Append)) => Append(log.Admit(ParseRound(input))),

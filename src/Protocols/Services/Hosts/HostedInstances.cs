@@ -9,7 +9,7 @@ sealed class HostedInstances(TableTransaction tx, HostRow host)
 {
     public const int TextCharsMax = 1_024, LinesMax = 50;
 
-    const int CodeCharsMax = 32, RestartsMax = 1_000_000_000;
+    const int CodeCharsMax = 32, RestartsMax = 1_000_000_000, PasswordCharsMax = 256;
 
     /// <summary>Cuts a text, and replaces the characters that could control a terminal or forge a line.</summary>
     public static string? Bound(string? text)
@@ -38,6 +38,7 @@ sealed class HostedInstances(TableTransaction tx, HostRow host)
         {
             Completed = CompletedOf(role, instance, request.Status!.Completed),
             IsInService = request.Status.IsInService && instance.IsOneOff,
+            IsLeaving = request.Status.IsLeaving && instance.HoldsServices,
         };
         return ProcessCalls.Report(caller, status, request.Output?.TakeLast(LinesMax).Select(Line).ToList());
 
@@ -52,6 +53,14 @@ sealed class HostedInstances(TableTransaction tx, HostRow host)
             ? new HostedLog(tx, host).AdmitMigration(role, instance, HostRights.ParseRound(round)).Encode() : null;
         var status = InstanceStatus.Pending with { Completed = CompletedOf(role, instance, request.Status?.Completed) };
         return ProcessCalls.Switch(caller with { Status = status }, migration, Bound(request.Note));
+    }
+
+    /// <summary>It becomes part of a URL in the variables of linked apps, which may run elsewhere.</summary>
+    public Call SharePassword(ProcessRequest request)
+    {
+        var caller = Find(request, mayBeLeaving: false).Caller;
+        return request.Password is { } password && Input.IsName(password, PasswordCharsMax, "._-")
+            ? ProcessCalls.SharePassword(caller, password) : throw HostRights.Malformed("password");
     }
 
     public Call ReportStandby(ProcessRequest request) => RoleIn(request.App) is { IsStandby: true } role

@@ -63,11 +63,17 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
     /// <exception cref="IOException">The process ended first, or the gate is shut.</exception>
     public async Task<string> RespondAsync(string request)
     {
-        RequireRunning();
-        var response = await _handler!(request);
+        var response = await HandleAsync(request);
         if (gate is not null)
             await gate();
         return response;
+    }
+
+    /// <summary>A request from within its stack's network, which passes no gate.</summary>
+    public Task<string> HandleAsync(string request)
+    {
+        RequireRunning();
+        return (_handler ?? throw new IOException("connection refused"))(request);
     }
 
     public async Task RunAsync(SimProgram program)

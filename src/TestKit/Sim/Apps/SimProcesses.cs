@@ -57,24 +57,28 @@ sealed class SimProcesses
         => PortsOf(new Machine(this, context, os: null)) with { Archives = archives };
 
     /// <summary>Sends a request through a running node. The task never ends if that node dies.</summary>
-    public async Task<SimResponse> RequestAsync(SimNode node, string name, string request = "")
+    public Task<SimResponse> RequestAsync(SimNode node, string name, string request = "") => RouteAsync(node, request,
+        directory => (directory.Find(name) ?? throw new Refusal(Refusal.Unavailable, "the node does not know the app"),
+            null));
+
+    /// <summary>A request of a process on a member to a service or a link, by the name that the process uses.</summary>
+    /// <exception cref="IOException">It has failed, and may have had an effect.</exception>
+    public async Task<string> CallAsync(SimInstance from, string host, string request)
     {
-        if (await _machines[node].ScopeAsync() is not { } scope || scope.Ports.Directory.Find(name) is not { } app)
-            return new(503, "the node does not know the app");
-        try
+        if (from.Spec.FindService(host) is { } address)
         {
-            for (ProcessRoute? route = null; ;)
-            {
-                route = await scope.Router.RouteAsync(app, route, default);
-                if (await (route.Local is { } use ? ServeAsync(use, request)
-                    : ForwardAsync(_machines[node], route.Member, app, request)) is { } response)
-                    return response;
-            }
+            var service = Running.LastOrDefault(one => one.Spec.Host?.Network == from.Spec.Host!.Network
+                && StackHost.AddressOf(one.Spec.Host.Number).Equals(address));
+            return await (service ?? throw new IOException("connection refused")).HandleAsync(request);
         }
-        catch (Refusal refusal)
+        if (from.Spec.PrivateNames is not { } names || names.PortsOf(host) is not [var port, ..])
+            throw new IOException($"the name {host} was not found");
+        var response = await RouteAsync(from.Node, request, directory =>
         {
-            return new(503, refusal.Message);
-        }
+            var (app, target) = LinkRules.Resolve(new(names.App, names.Serial, host, port), directory.Find);
+            return (app, target.Service == AppProcess.WebType ? null : target.Service);
+        });
+        return response.IsOk ? response.Text : throw new IOException(response.Text);
     }
 
     /// <returns>Null if the request did not reach the app.</returns>
@@ -94,11 +98,33 @@ sealed class SimProcesses
         }
     }
 
+    async Task<SimResponse> RouteAsync(
+        SimNode node, string request, Func<AppDirectory, (DeployedApp App, string? Service)> find)
+    {
+        if (await _machines[node].ScopeAsync() is not { } scope)
+            return new(503, "the node does not know the app");
+        try
+        {
+            var (app, service) = find(scope.Ports.Directory);
+            for (ProcessRoute? route = null; ;)
+            {
+                route = await scope.Router.RouteAsync(app, route, default, service);
+                if (await (route.Local is { } use ? ServeAsync(use, request)
+                    : ForwardAsync(_machines[node], route.Member, app, service, request)) is { } response)
+                    return response;
+            }
+        }
+        catch (Refusal refusal)
+        {
+            return new(503, refusal.Message);
+        }
+    }
+
     ProcessPorts PortsOf(Machine machine)
         => new(machine, machine, machine, () => FreeMemory) { IsDiskFull = () => FullDisks.Contains(machine.Node) };
 
     /// <returns>Null if the request did not reach the app.</returns>
-    async Task<SimResponse?> ForwardAsync(Machine from, Bytes32 member, DeployedApp app, string request)
+    async Task<SimResponse?> ForwardAsync(Machine from, Bytes32 member, DeployedApp app, string? service, string request)
     {
         if (HostKeys.Contains(member))
             return await from.Hosts.ForwardAsync(member, app.Name, request);
@@ -112,7 +138,8 @@ sealed class SimProcesses
         return await answered.Task;
 
         async Task ServeThereAsync()
-            => Answer((await to.ScopeAsync())?.Router.TryEnter(app) is { } use ? await ServeAsync(use, request) : null);
+            => Answer((await to.ScopeAsync())?.Router.TryEnter(app, service) is { } use
+                ? await ServeAsync(use, request) : null);
 
         void Answer(SimResponse? response)
         {

@@ -11,6 +11,12 @@ static class SimServices
         DependsOn = needs,
     };
 
+    /// <summary>The app's own code with the add-on <c>postgres</c>.</summary>
+    public static AppProcess WithPostgres(AppProcess code, string program) => code with
+    {
+        Stack = new([AddOns.Named("postgres") with { Image = Of("", program).Image, Health = null }]),
+    };
+
     public static AppProcess Stack(StackService web, params StackService[] others)
         => new() { Stack = new([web, .. others]) { Web = new(web.Name, AppProcess.DefaultPort) } };
 }

@@ -24,6 +24,10 @@ sealed class DatabaseWorkload
 
     public const string ServiceCrashed = "service-crashed", ServiceKept = "service-kept";
 
+    public const string LinkWritten = "link-written", Tunnelled = "link-tunnelled";
+
+    const string Reports = "reports";
+
     const string Migration = "MIGRATION", Flaw = "FLAW";
 
     readonly Cluster _cluster;
@@ -31,7 +35,7 @@ sealed class DatabaseWorkload
     readonly SimRandom _random;
     string[] _longest = [];
     SimNode? _primary;
-    bool _usesStack;
+    bool _usesStack, _usesLinks;
 
     public DatabaseWorkload(Cluster cluster, SimApps apps)
     {
@@ -78,17 +82,51 @@ sealed class DatabaseWorkload
         });
     }
 
+    /// <summary>Puts the list into an add-on, which two web instances and a linked app reach, and adds clients of that
+    /// app. A version's migration is kept even if it fails.</summary>
+    public void AddLinkedRequests(WorkloadSettings settings)
+    {
+        _usesLinks = true;
+        var programs = _apps.Processes.Programs;
+        programs[$"{App} data"] = process => process.ServeAsync(record => Handle(process, record));
+        programs[$"{App} web"] = process => RelayAsync(process, "postgres");
+        programs[Reports] = process => RelayAsync(process, $"postgres.{App}{AppLink.Domain}");
+        programs[$"{App} release"] = async process =>
+        {
+            await _apps.Processes.CallAsync(process, "postgres", process.Spec.Environment[Migration]);
+            return process.Spec.Environment[Flaw] == AppProcess.ReleaseType ? 1 : 0;
+        };
+        _cluster.SetUp(Reports, async node => await ProcessWorkload.RollOutAsync(_cluster, node,
+                AppCalls.Deploy(new() { Name = Reports, Process = new() { Web = Reports } })) is { Error: null }
+            && !(await _cluster.CallAsync(node, ProcessCalls.Link(Reports, new(App, "postgres")))).IsRefusal);
+        _cluster.AddClients(settings, async random =>
+        {
+            if (await RequestAsync(_cluster.Pick(random), _cluster.NewName("w"), Reports) is null)
+                World.Hit(LinkWritten);
+        });
+        _cluster.Audits.Add(() => RequestAsync(_cluster.Nodes[0], _cluster.NewName("w"), Reports));
+    }
+
+    async Task<int> RelayAsync(SimInstance process, string host)
+    {
+        await process.SleepAsync(0.2);
+        if (host == "postgres" && process.Spec.Host is null)
+            World.Hit(Tunnelled);
+        return process.Spec.Environment.GetValueOrDefault(Flaw) == AppProcess.WebType ? 1
+            : await process.ServeAsync(record => _apps.Processes.CallAsync(process, host, record));
+    }
+
     SimInstance? Running(string program)
         => _apps.Processes.Running.LastOrDefault(one => one.Command == $"{App} {program}");
 
     /// <summary>An empty record only reads.</summary>
     /// <returns>Null if it succeeded.</returns>
-    async Task<string?> RequestAsync(SimNode node, string record)
+    async Task<string?> RequestAsync(SimNode node, string record, string app = App)
     {
         var known = _longest;
-        var answer = await _cluster.RunAsync(node, async _ => await _apps.Processes.RequestAsync(node, App, record));
+        var answer = await _cluster.RunAsync(node, async _ => await _apps.Processes.RequestAsync(node, app, record));
         if (answer is not SimResponse { IsOk: true } response)
-            return $"{App} answers {answer} through {node}";
+            return $"{app} answers {answer} through {node}";
         var list = response.Text.Split(' ');
         var common = list.AsSpan().CommonPrefixLength(_longest);
         if (common < Math.Min(list.Length, _longest.Length))
@@ -104,7 +142,8 @@ sealed class DatabaseWorkload
     /// <summary>The flaw is the process type that fails, if any.</summary>
     async Task<bool> DeployAsync(SimNode node, string flaw)
     {
-        var (manifest, writer) = (_usesStack ? StackManifest(flaw) : Manifest(flaw), Running("writer"));
+        var manifest = _usesLinks ? LinkedManifest(flaw) : _usesStack ? StackManifest(flaw) : Manifest(flaw);
+        var writer = Running(_usesLinks ? "data" : "writer");
         var deploy = AppCalls.Deploy(manifest, options: Pool is null ? null : new() { Pool = Pool });
         var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, deploy);
         if (outcome is { Error: null } && writer is { IsRunning: true })
@@ -127,6 +166,16 @@ sealed class DatabaseWorkload
             Process = new() { Web = $"{App} web", Release = $"{App} release", HasDatabase = true, Volumes = volumes },
         };
     }
+
+    /// <summary>Some versions restart the add-on, since its outbound list is that of the app.</summary>
+    AppManifest LinkedManifest(string flaw) => new()
+    {
+        Name = App,
+        Vars = Variables(_cluster.NewName("m"), flaw),
+        Outbound = _random.Chance(0.15) ? ["*"] : [],
+        Process = SimServices.WithPostgres(
+            new() { Web = $"{App} web", Release = $"{App} release", Instances = 2 }, $"{App} data"),
+    };
 
     /// <summary>Most versions change only the migration.</summary>
     AppManifest StackManifest(string flaw)
@@ -172,12 +221,15 @@ sealed class DatabaseWorkload
             World.Hit(Moved);
         _primary = process.Node;
         await process.SleepAsync(0.2);
-        return process.Spec.Environment[Flaw] == AppProcess.WebType ? 1 : await process.ServeAsync(record =>
-        {
-            if (record.Length > 0)
-                Commit(process, record);
-            return Task.FromResult(file.Records);
-        });
+        return process.Spec.Environment[Flaw] == AppProcess.WebType ? 1
+            : await process.ServeAsync(record => Handle(process, record));
+    }
+
+    Task<string> Handle(SimInstance process, string record)
+    {
+        if (record.Length > 0)
+            Commit(process, record);
+        return Task.FromResult(_apps.DatabaseOf(process).Records);
     }
 
     /// <summary>Some commits are too large for a row, or resize the file.</summary>

@@ -92,6 +92,19 @@ public sealed class PostgresTests
     }
 
     [Fact]
+    public void A_maintenance_runs_in_one_instance_and_the_others_return_afterwards()
+    {
+        Start();
+        _world.Apply(Scale(3));
+
+        _world.Ask(AppCalls.ChangePostgresPassword(Name)).Open();
+        Assert.True(Assert.Single(_world.Plan.Candidates()) is { IsWeb: true, OwnsLog: true });
+        _world.Settle();
+
+        Assert.Equal((3, true), (_world.Plan.Serving().Count(), _world.Plan.Primary()!.HoldsServices));
+    }
+
+    [Fact]
     public void Below_the_level_nothing_is_stored_that_an_older_leader_would_drop()
     {
         Start();

@@ -55,6 +55,21 @@ public sealed class PreviewTests : BuildTest
     }
 
     [Fact]
+    public void A_preview_neither_inherits_a_link_nor_can_be_given_one()
+    {
+        var shop = new AppManifest { Name = "shop", Process = ProcessWorld.Web };
+        World.Apply(AppCalls.Deploy(shop));
+        World.Ask(AppCalls.Deploy(shop with { Name = "api" })).Open();
+        World.Ask(ProcessCalls.Link("shop", new("api"))).Open();
+        Push(1, "fix", isByAdmin: true);
+        Deploy(Claim()!, shop with { Name = Fix }).Open();
+
+        Assert.Empty(Live(Fix).Links);
+        Assert.Equal(Refusal.Invalid, World.Ask(ProcessCalls.Link(Fix, new("api"))).Code);
+        Assert.Equal(Refusal.Invalid, World.Ask(ProcessCalls.Link("api", new(Fix))).Code);
+    }
+
+    [Fact]
     public void A_preview_needs_approval_for_what_its_parent_lacks()
     {
         Push(1, "fix");

@@ -123,6 +123,56 @@ public sealed class DishonestHostTests : HostedTest
     }
 
     [Fact]
+    public void It_opens_tunnels_only_for_the_apps_that_it_runs_and_only_to_their_links()
+    {
+        World.Ask(ProcessCalls.Link(Shop, new(Bank, "site:80"))).Open();
+        World.Ask(ProcessCalls.Link(Bank, new(Office))).Open();
+        var (shop, bank) = (World.App(Shop), World.App(Bank));
+        var linked = new LinkUse(Shop, shop.Serial, "site.bank.internal", 80);
+        LinkUse[] forged =
+        [
+            linked with { Port = 22 }, linked with { Name = "bank.internal" }, linked with { Name = "office.internal" },
+            linked with { Serial = bank.Serial }, new(Bank, bank.Serial, "office.internal", 80),
+            new(Bank, bank.Serial, "site", 80), new(Office, World.App(Office).Serial, "web", 8080),
+        ];
+
+        Assert.True(MayOpen(Host, linked));
+        Assert.All(forged, use => Assert.False(MayOpen(Host, use)));
+        Assert.All([World.Standby(Shop), World.Bystander(), World.Primary(Bank)], host => Assert.False(
+            MayOpen(host, linked)));
+
+        var former = World.Transact(tx => HostRows.Find(tx, Host))!;
+        World.Move(Shop, null).Open();
+        World.Settle(Shop);
+        Assert.False(LinkRules.MayKeep(former, World.App(Shop), linked));
+
+        bool MayOpen(Wire.Bytes32 host, LinkUse use)
+            => LinkRules.MayOpen(World.Transact(tx => HostRows.Find(tx, host))!, World.App(use.App), use);
+    }
+
+    [Fact]
+    public void It_shares_only_a_plain_password_of_its_own_services_and_learns_only_those_of_its_links()
+    {
+        foreach (var (app, pool) in (ValueTuple<string, string>[])[("data", Web), ("other", Vault)])
+        {
+            World.Deploy(new() { Name = app, Process = Apps.LinkTests.Shop }, pool).Open();
+            World.Settle(app);
+        }
+        var (host, caller) = (World.Primary("data"), World.Caller("data"));
+        World.Ask(World.Primary("other"), ProcessCalls.SharePassword(World.Caller("other"), Marker)).Open();
+
+        Refused(Invalid, host, ProcessCalls.SharePassword(caller, "a@evil.test/"));
+        Refused(Outdated, host, ProcessCalls.SharePassword(World.Caller("other"), "mine"));
+        Assert.DoesNotContain(Marker, Passwords());
+
+        World.Ask(ProcessCalls.Link("data", new("other", "postgres"))).Open();
+        Assert.Contains(Marker, Passwords());
+
+        IEnumerable<string> Passwords()
+            => World.Assignment(host).Apps.Changed.SelectMany(one => one.ServicePasswords.Values);
+    }
+
+    [Fact]
     public void An_instance_that_only_prepares_reads_no_data()
     {
         World.Move(Office, Web).Open();

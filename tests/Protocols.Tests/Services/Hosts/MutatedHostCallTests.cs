@@ -21,7 +21,7 @@ public sealed class MutatedHostCallTests : HostedTest
         "app-db-tools Compact", "app-db-tools Describe", "app-db-tools SetRead", "app-host-support Report",
         "app-hosted Assignment",
         "app-processes GetApp", "app-processes Launch", "app-processes Report", "app-processes ReportStandby",
-        "app-processes Switch",
+        "app-processes SharePassword", "app-processes Switch",
     ];
 
     readonly List<(Bytes32 Host, Call Call)> _honest;
@@ -46,6 +46,7 @@ public sealed class MutatedHostCallTests : HostedTest
             (host, ProcessCalls.GetApp(caller)),
             (host, ProcessCalls.Launch(caller, 1)),
             (host, ProcessCalls.Report(caller, status)),
+            (host, ProcessCalls.SharePassword(caller, "password")),
             (World.Primary(Notes), ProcessCalls.Report(World.Caller(Notes), status, ["line"])),
             (World.Primary(Notes),
                 ProcessCalls.Switch(World.Caller(Notes) with { Status = status }, migration, "note")),

@@ -54,7 +54,7 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
     /// <summary>Null for the members.</summary>
     public string? Pool { get; init; }
 
-    string App => settings.Web ?? settings.Stack!.Web!.Service;
+    public string App => settings.Web ?? settings.Stack!.Web!.Service;
 
     public override async Task SetUpAsync(SimNode node)
     {
@@ -83,6 +83,8 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
 
     Task<int> ServeAsync(SimInstance process)
     {
+        if (process.Spec is { Volume: null, DataFolder: null })
+            return process.ServeAsync(record => apps.Processes.CallAsync(process, "postgres", record));
         Primary = process.Node;
         var file = apps.DatabaseOf(process);
         return process.ServeAsync(record =>
@@ -94,4 +96,31 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
             return Task.FromResult(file.Records);
         });
     }
+}
+
+/// <summary>An app without data, which keeps its records in another one through a link.</summary>
+sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
+{
+    const string App = "reports", Service = "postgres";
+
+    readonly ProcessPart _data = new("linked data", cluster, apps, SimServices.WithPostgres(
+        new() { Web = "orders" }, "orders"));
+
+    public override async Task SetUpAsync(SimNode node)
+    {
+        apps.Processes.Programs[App] = process => process.ServeAsync(
+            record => apps.Processes.CallAsync(process, $"{Service}.{_data.App}{AppLink.Domain}", record));
+        await _data.SetUpAsync(node);
+        await DeployAsync(node);
+        await CallAsync(node, ProcessCalls.Link(App, new(_data.App, Service)));
+    }
+
+    public override Task DeployAsync(SimNode node) => Client.DeployAsync(node);
+
+    public override Task WriteAsync(SimNode node, string record) => Client.WriteAsync(node, record);
+
+    public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
+        => Client.ReadAsync(node, wanted);
+
+    ProcessPart Client => new(Name, Cluster, apps, new() { Web = App });
 }

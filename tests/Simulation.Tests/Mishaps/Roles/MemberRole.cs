@@ -42,6 +42,7 @@ sealed class MemberRole : Role
             new ProcessPart("app databases", Cluster, apps, new() { Web = "journal", HasDatabase = true }),
             new ProcessPart("volumes", Cluster, apps, new() { Web = "gallery", Volumes = ["/files"] }),
             new ProcessPart("stacks", Cluster, apps, SimServices.Stack(SimServices.Of("blog", "blog"))),
+            new LinkPart(Cluster, apps),
             new HostedPart("hosts and pools", Cluster, apps, Hosts, new() { Web = "wiki", Volumes = ["/files"] }),
             new PenaltyPart(this),
             new ChainPart(Cluster), new KeyEpochPart(this), new AuditPart(Cluster), new ChatPart(Cluster),

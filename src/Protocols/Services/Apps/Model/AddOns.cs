@@ -66,6 +66,8 @@ static class AddOns
     public static string ChoiceOf(StackService service)
         => service.Reference == Named(service.Name).Reference ? service.Name : $"{service.Name}={service.Reference}";
 
+    public static bool Has(string name) => Array.Exists(All, one => one.Name == name);
+
     /// <summary>None for a Compose file, whatever its services are called.</summary>
     public static IEnumerable<StackService> In(AppProcess? process)
         => process is { IsCompose: false, Stack: { } stack } ? stack.Services.Where(static one => !one.IsApp) : [];

@@ -7,8 +7,7 @@ sealed record AppProcess
     /// <summary>The process types that are not workers.</summary>
     public const string WebType = "web", ReleaseType = "release", RunType = "run";
 
-    /// <summary>The type of the one instance of a stack that has neither a web service nor processes of its own.
-    /// </summary>
+    /// <summary>The type of an instance that only runs services, none of which takes the app's requests.</summary>
     public const string StackType = "stack";
 
     public const int DefaultPort = 8080;
@@ -93,7 +92,7 @@ sealed record AppProcess
     /// <summary>False if it consists only of services.</summary>
     public bool HasOwnCode => Stack is null || Web is not null || Image is not null || Workers.Count > 0;
 
-    public bool IsCompose => !HasOwnCode && !Stack!.Services.Any(service => service.IsApp);
+    public bool IsCompose => !HasOwnCode && !Stack!.Services.Any(service => service.IsApp || service.Exports.Count > 0);
 
     public bool HasWeb => Web is not null || (Image is not null && !IsImageOfWorkers) || Stack?.Web is not null;
 
@@ -102,8 +101,13 @@ sealed record AppProcess
 
     public bool HasVolumes => Volumes is [_, ..] || Stack is not null;
 
-    /// <summary>Whether it has replicated data, so that one primary runs all its processes.</summary>
+    /// <summary>Whether it has replicated data, and therefore a primary.</summary>
     public bool IsStateful => HasDatabase || HasVolumes;
+
+    /// <summary>Whether only its add-ons keep data, so that its code can run apart from them. An app that sleeps
+    /// does so as one unit.</summary>
+    public bool MayRollCode => this is { HasOwnCode: true, HasDatabase: false, Volumes: null or [], Idle: null }
+        && Stack?.Services.All(static one => one.Exports.Count > 0) == true && !Workers.ContainsKey(StackType);
 
     /// <summary>Whether its image should run with its users. The node shares a database's file with only one.</summary>
     public bool WantsContainer => Image?.HasOwners == true && !HasDatabase;

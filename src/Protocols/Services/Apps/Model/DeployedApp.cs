@@ -6,6 +6,9 @@ namespace QuilActors.Protocols.Services.Apps;
 /// cannot reveal the secrets.</summary>
 sealed class DeployedApp
 {
+    IReadOnlyList<AppLink> _links = [];
+    IReadOnlyDictionary<string, string> _servicePasswords = new Dictionary<string, string>();
+
     public string Name => Manifest.Name;
 
     /// <summary>Distinguishes this app from a deleted one of the same name. Its data is stored under this.</summary>
@@ -41,6 +44,17 @@ sealed class DeployedApp
 
     public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();
 
+    /// <inheritdoc cref="AppRow.Links"/>
+    public IReadOnlyList<AppLink> Links { get => _links; init => _links = value; }
+
+    /// <summary>Those of its own add-ons and of linked ones, by app. One is empty until its primary has shared it.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> ServicePasswords
+    {
+        get => _servicePasswords;
+        init => _servicePasswords = value;
+    }
+
     /// <summary>They name the commit and the branch of this version, if it has any.</summary>
     public IReadOnlyDictionary<string, string> SourceVariables { get; init; } = new Dictionary<string, string>();
 
@@ -53,4 +67,12 @@ sealed class DeployedApp
     /// <summary>A receipt is verified with only the version's own variables.</summary>
     public AppProgram Program => field ??= new(Manifest, Manifest.HasReceipts ? Secrets
         : Secrets.UnionBy(SourceVariables.ExceptBy(Manifest.Vars.Keys, one => one.Key), one => one.Key).ToDictionary());
+
+    /// <summary>This version with the links and passwords of a later revision.</summary>
+    public DeployedApp WithLinksOf(DeployedApp current)
+    {
+        var copy = (DeployedApp)MemberwiseClone();
+        (copy._links, copy._servicePasswords) = (current.Links, current.ServicePasswords);
+        return copy;
+    }
 }

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Decides how an app of one image runs, whatever the image's source: as a stack if it keeps folders or has
-/// services beside it, and otherwise as instances that need no volume.</summary>
+/// <summary>Decides how an app of one image runs, whatever the image's source: as a stack if it keeps folders, and
+/// otherwise as instances that need no volume.</summary>
 static class ImageStack
 {
     /// <param name="process">With <c>volume = off</c>, its image declares no folders.</param>
@@ -15,7 +15,8 @@ static class ImageStack
         var declared = DeclaredBy(process.Image);
         if (process.Volumes?.Contains(ProcessSpec.AppPath) == true)
             throw Input.Wrong($"the volume {ProcessSpec.AppPath} of an image", VolumeFolders.DataOnly);
-        if (process is { HasDatabase: false, Instances: null or <= 1 })
+        var isBesideServices = process.MayRollCode && declared is [] && service is not { Mounts: [_, ..] };
+        if (process is { HasDatabase: false, Instances: null or <= 1 } && !isBesideServices)
         {
             return service is not null || process.HasVolumes || declared is [_, ..]
                 ? Of(process with { Image = image }, reference) : process with { ImageReference = reference };

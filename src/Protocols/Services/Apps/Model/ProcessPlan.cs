@@ -51,7 +51,8 @@ sealed record ProcessPlan
     public bool IsDisabled(string? service) => service is not null && DisabledServices?.Contains(service) == true;
 
     /// <summary>The web instances that take requests once they are ready.</summary>
-    public IEnumerable<AppInstance> Routable() => MainInstances().Where(one => one.IsWeb);
+    public IEnumerable<AppInstance> Routable()
+        => Instances.Where(one => one is { IsWeb: true, Goal: InstanceGoal.Run } && one.Generation == Live);
 
     /// <summary>The web instances whose members take requests now.</summary>
     public IEnumerable<AppInstance> Serving() => Instances.Where(one
@@ -71,7 +72,10 @@ sealed record ProcessPlan
     public IEnumerable<AppInstance> Candidates() => Instances.Where(one => IsCandidate(one) && one.Member is not null);
 
     /// <summary>One that has started keeps this place, so that only one runs the release command.</summary>
-    public AppInstance? FirstCandidate() => Candidates().MinBy(one => one.Goal != InstanceGoal.Run);
+    /// <returns>Null if no member takes the rollout's code, or none takes its services.</returns>
+    public AppInstance? FirstCandidate()
+        => Instances.Exists(one => one is { HoldsServices: true, Member: null } && IsCandidate(one)) ? null
+            : Candidates().Where(one => !one.HoldsServices).MinBy(one => one.Goal != InstanceGoal.Run);
 
     /// <summary>The only instance that may have the database open.</summary>
     public AppInstance? Primary() => Instances.Find(one => one.OwnsLog && one.Goal != InstanceGoal.Prepare);
@@ -102,6 +106,10 @@ sealed record Generation(
 
     public bool HasStack { get; init; }
 
+    /// <summary>Whether an instance of its own holds the services and the volume, so that the others have no data.
+    /// </summary>
+    public bool RollsCode { get; init; }
+
     /// <summary>The pool whose hosts run its instances; null for the members.</summary>
     public string? Pool { get; init; }
 }
@@ -126,6 +134,9 @@ sealed record Rollout(Generation Generation, RolloutStep Step, bool RunsRelease,
 
     /// <summary>Null unless it works on the data of a service.</summary>
     public Maintenance? Maintenance { get; init; }
+
+    /// <summary>Whether it replaces only code, which uses the services of the live generation meanwhile.</summary>
+    public bool KeepsServices { get; init; }
 }
 
 /// <summary>What a rollout does to the data of a PostgreSQL service, while the whole app is stopped. Like a migration,
@@ -184,8 +195,16 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
 
     public bool IsWeb => Type == AppProcess.WebType;
 
-    /// <summary>Whether it is a web instance, or the worker that holds the volume instead.</summary>
-    public bool IsMain => IsWeb || Type == Generation.MainWorker;
+    /// <summary>Whether it is a web instance, or the one that holds the volume instead.</summary>
+    public bool IsMain => Generation.RollsCode ? HoldsServices : IsWeb || Type == Generation.MainWorker;
+
+    /// <summary>Whether it runs the services, and none of the app's own code.</summary>
+    public bool HoldsServices => Generation.RollsCode && Type == AppProcess.StackType;
+
+    /// <summary>Whether it is a web instance or worker that reaches the services from any machine.</summary>
+    public bool IsBesideServices => Generation.RollsCode && !HoldsServices && !IsOneOff;
+
+    public bool IsStateless => !Generation.HasLog || IsBesideServices;
 
     public bool IsOneOff => Type == AppProcess.RunType;
 
@@ -193,10 +212,10 @@ sealed record AppInstance(long Id, Generation Generation, string Type, int Numbe
     /// </summary>
     public bool OwnsLog => Generation.HasLog && (IsMain || IsExclusive);
 
-    public bool SharesDatabase => Generation.HasLog && !OwnsLog;
+    public bool SharesDatabase => !IsStateless && !OwnsLog;
 
     /// <summary>Whether it must stop before another instance can open the database or volume.</summary>
-    public bool UsesSession => Generation.HasLog && !Status.IsInService;
+    public bool UsesSession => !IsStateless && !Status.IsInService;
 }
 
 /// <summary>What the leader asks of an instance.</summary>
@@ -242,9 +261,13 @@ sealed record InstanceStatus(InstanceState State)
     /// <summary>Whether it is still starting, but has taken over a web service that answers meanwhile.</summary>
     public bool IsServing { get; init; }
 
-    /// <summary>Whether it is a command inside a running service. It ends with that, and not with its generation.
-    /// </summary>
+    /// <summary>Whether it is a command inside or beside running services. It ends with those, and not with its
+    /// generation.</summary>
     public bool IsInService { get; init; }
+
+    /// <summary>Whether it holds the services on a machine that is stopping, so that the code must stop first.
+    /// </summary>
+    public bool IsLeaving { get; init; }
 
     /// <summary>Whether it is a task whose command has succeeded, and so is not repeated.</summary>
     public bool IsFinished { get; init; }

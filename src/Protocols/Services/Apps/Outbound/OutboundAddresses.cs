@@ -5,7 +5,8 @@ namespace QuilActors.Protocols.Services.Apps;
 
 /// <param name="Host">The name or address that the lists allow.</param>
 /// <param name="Address">Null if the host must be resolved.</param>
-sealed record OutboundTarget(string Host, int Port, IPAddress? Address = null);
+/// <param name="IsPrivate">Whether a tunnel leads there, so that it never leaves the network.</param>
+sealed record OutboundTarget(string Host, int Port, IPAddress? Address = null, bool IsPrivate = false);
 
 /// <summary>Remembers the addresses that one sandbox was told, since the lists allow names, but a redirected
 /// connection has only an address. Thread-safe.</summary>
@@ -38,10 +39,21 @@ sealed class OutboundAddresses(OutboundNames names, OutboundRules rules, bool is
         lock (_told)
         {
             if (pairs is [])
-                pairs.Add(_told.Find(one => !one.IsReal && one.Name == name) ?? new(name, Substitute(), IsReal: false));
+                pairs.Add(_told.Find(one => one == new Pair(name, one.Address, false)) ?? new(name, Substitute(), false));
             pairs.ForEach(Use);
         }
         return [.. pairs.Select(pair => pair.Address)];
+    }
+
+    /// <summary>The substitute for a private name.</summary>
+    public IPAddress TellPrivate(string name)
+    {
+        lock (_told)
+        {
+            var pair = _told.Find(one => one.IsPrivate && one.Name == name) ?? new(name, Substitute(), false, true);
+            Use(pair);
+            return pair.Address;
+        }
     }
 
     /// <summary>Applies the lists. <see cref="OutboundRules.RequireAddresses"/> must follow.</summary>
@@ -52,12 +64,12 @@ sealed class OutboundAddresses(OutboundNames names, OutboundRules rules, bool is
         lock (_told)
         {
             List<Pair> known = [.. _told.Where(one => one.Address.Equals(literal.Address)).Reverse(), literal];
-            var pair = known.Where(one => names.Opens(one.Name, port))
+            var pair = known.Find(one => one.IsPrivate) ?? known.Where(one => names.Opens(one.Name, port))
                 .MinBy(one => names.OpensOnlyAsPublic(one.Name, port))
                 ?? throw new Refusal(Refusal.Denied, names.WhyNot(known[0].Name, port));
             if (pair != literal)
                 Use(pair);
-            return new(pair.Name, port, pair.IsReal ? pair.Address : null);
+            return new(pair.Name, port, pair.IsReal ? pair.Address : null, pair.IsPrivate);
         }
     }
 
@@ -80,5 +92,5 @@ sealed class OutboundAddresses(OutboundNames names, OutboundRules rules, bool is
         }
     }
 
-    sealed record Pair(string Name, IPAddress Address, bool IsReal);
+    sealed record Pair(string Name, IPAddress Address, bool IsReal, bool IsPrivate = false);
 }

@@ -3,7 +3,7 @@ using System.Net;
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>A host that a sandbox may reach, and the address that stands for it inside.</summary>
-sealed record OutboundRoute(string Host, IPAddress Address, IReadOnlyList<int> Ports);
+sealed record OutboundRoute(string Host, IPAddress Address, IReadOnlyList<int> Ports, bool IsPrivate = false);
 
 /// <summary>The hosts that both the app's and the operator's list allow one sandbox. Where its connections cannot be
 /// redirected, it also assigns them addresses inside; only that part is not thread-safe.</summary>
@@ -63,12 +63,13 @@ sealed class OutboundNames
 
     /// <summary>Null if the name is not allowed.</summary>
     /// <param name="forgotten">A name whose address is no longer valid.</param>
-    public OutboundRoute? Resolve(string name, out string? forgotten)
+    /// <param name="ofPrivate">The ports of a private name, to which the lists do not apply.</param>
+    public OutboundRoute? Resolve(string name, out string? forgotten, IReadOnlyList<int>? ofPrivate = null)
     {
         forgotten = null;
         if (_routes.Remove(name, out var known))
             return _routes[name] = known;
-        int[] ports = [.. _allowed.SelectMany(entry => entry.PortsOf(name)).Distinct()];
+        int[] ports = [.. ofPrivate ?? _allowed.SelectMany(entry => entry.PortsOf(name)).Distinct()];
         if (ports.Length == 0 || IPAddress.TryParse(name, out _))
             return null;
         if (_routes.Count == NamesMax)
@@ -76,7 +77,7 @@ sealed class OutboundNames
         IPAddress address;
         do address = AddressOf(++_assigned);
         while (_routes.Values.Any(route => route.Address.Equals(address)));
-        return _routes[name] = new(name, address, ports);
+        return _routes[name] = new(name, address, ports, ofPrivate is not null);
     }
 
     /// <summary>In a stack, a name without a dot means a service, unless the app's list has it.</summary>

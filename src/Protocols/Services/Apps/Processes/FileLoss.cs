@@ -66,18 +66,7 @@ sealed class FileLoss(DeployedApp live)
                 + "which takes them along";
     }
 
-    string FingerprintOf(StackService service, AppManifest manifest, IReadOnlyDictionary<string, string> secrets)
-    {
-        var app = new DeployedApp
-        {
-            Serial = live.Serial,
-            Version = live.Version,
-            User = live.User,
-            Manifest = manifest,
-            Secrets = secrets,
-        };
-        var specs = new ServiceSpecs(app, password: "", aws: new Dictionary<string, string>(), node: "");
-        // Only the registry fills in the grant.
-        return specs.FingerprintOf(specs.Resolve(service with { Grant = null }));
-    }
+    /// <summary>Only the registry fills in the grant.</summary>
+    static string FingerprintOf(StackService service, AppManifest manifest, IReadOnlyDictionary<string, string> secrets)
+        => ServiceSpecs.FingerprintOf(service with { Grant = null }, manifest, secrets);
 }

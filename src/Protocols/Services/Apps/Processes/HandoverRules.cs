@@ -20,6 +20,8 @@ static class HandoverRules
         // The planner stops it once the primary is gone.
         if (instance.SharesDatabase)
             return null;
+        if (instance.HoldsServices && !hasEnded)
+            return instance.Status with { IsLeaving = true };
         var mayOverlap = instance is { IsWeb: true, OwnsLog: false } && !plan.IsCandidate(instance);
         return hasEnded || mayOverlap ? Declined : null;
     }

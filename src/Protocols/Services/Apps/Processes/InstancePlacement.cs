@@ -27,6 +27,9 @@ static class InstancePlacement
         // No member gets more than an even share, so the instances are spread again when a lost member returns.
         var siblings = plan.Instances.FindAll(one
             => one.Generation == instance.Generation && one.Type == instance.Type && one.Goal != InstanceGoal.Stop);
+        // On the machine of its services, code reaches them without a tunnel.
+        var services = !instance.IsBesideServices ? null : plan.Instances
+            .FindLast(one => one is { OwnsLog: true, Goal: not InstanceGoal.Stop, Member: not null })?.Member;
         return (
             from member in members.Reachable.Except(declined)
             where !plan.IsCandidate(instance) || member == (plan.Rollout!.TakesFiles?.Member ?? member)
@@ -34,7 +37,8 @@ static class InstancePlacement
             where instance.IsOneOff || load * members.Count < siblings.Count
             let isDrained = members.Drained.Contains(member)
             where !isDrained || instance.IsOneOff || siblings.TrueForAll(one => one.Member is null)
-            let hasFiles = (instance.IsMain || instance.IsOneOff) && plan.LastMembers.Contains(member)
+            let hasFiles = member == services
+                || ((instance.IsMain || instance.IsOneOff) && plan.LastMembers.Contains(member))
             let isLastResort = declines.Exists(one => one.Member == member) || members.Leaving.Contains(member)
             let isStandby = member == plan.Standby?.Member
             let isPreferred = instance.OwnsLog && member == members.Preferred

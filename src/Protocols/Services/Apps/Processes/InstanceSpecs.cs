@@ -86,6 +86,8 @@ static class InstanceSpecs
         var variables = new Dictionary<string, string> { ["NODE_ENV"] = "production", ["PYTHONUNBUFFERED"] = "1" };
         if (image is not null)
             Add(image.Environment);
+        string[] own = [.. exports.Keys, .. process.HasDatabase ? [AddOns.DatabaseVariable] : Array.Empty<string>()];
+        Add(LinkRules.VariablesOf(app, own));
         Add(aws);
         variables["ASPNETCORE_URLS"] = $"http://{(process.HasOwnCode ? "127.0.0.1" : "0.0.0.0")}:{process.Port}";
         variables["QUIL_NODE"] = node;

@@ -15,7 +15,8 @@ static class ProbationRules
     /// <summary>Whether this report ends the probation. A failure of the machine or of the storage does not.</summary>
     public static bool Fails(ProcessPlan plan, AppInstance instance, InstanceStatus status, long now)
         => plan is { Rollout: null, Probation: { } probation } && now < probation.Until
-            && instance is { IsMain: true, Goal: InstanceGoal.Run } && instance.Generation == plan.Live
+            && instance is { IsWeb: true } or { IsMain: true, HoldsServices: false }
+            && instance.Goal == InstanceGoal.Run && instance.Generation == plan.Live
             && InstanceBackoff.CodeOf(status.Error)
                 is nameof(ExitCause.Exited) or nameof(ExitCause.MemoryLimit) or InstanceBackoff.CrashLoop;
 

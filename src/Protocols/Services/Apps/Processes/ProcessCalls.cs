@@ -73,6 +73,15 @@ static class ProcessCalls
     public static Call Switch(ProcessRequest instance, byte[]? migration, string? note = null)
         => Of(nameof(Switch), instance with { Migration = migration, Note = note });
 
+    /// <summary>The primary's call; see <see cref="ServicePasswords"/>.</summary>
+    public static Call SharePassword(ProcessRequest instance, string password)
+        => Of(nameof(SharePassword), instance with { Password = password });
+
+    /// <summary>Lets an app reach another. The response is an app update.</summary>
+    public static Call Link(string app, LinkChoice link) => Of(nameof(Link), new(app) { Link = link }).Idempotent();
+
+    public static Call Unlink(string app, LinkChoice link) => Of(nameof(Unlink), new(app) { Link = link });
+
     public static RolloutProgress ReadProgress(Answer answer) => Read<RolloutProgress>(answer);
 
     public static T Read<T>(Answer answer) => ProcessJson.Default.Decode<T>(answer);
@@ -109,6 +118,10 @@ sealed record ProcessRequest(string App)
     public long Claim { get; init; }
 
     public byte[]? Migration { get; init; }
+
+    public string? Password { get; init; }
+
+    public LinkChoice? Link { get; init; }
 
     /// <summary>For <see cref="RolloutProgress.Note"/>.</summary>
     public string? Note { get; init; }

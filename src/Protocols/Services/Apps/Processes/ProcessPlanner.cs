@@ -27,8 +27,13 @@ sealed class ProcessPlanner
     /// <summary>Whether the live generation makes way for an exclusive command or for the next owner of its data.
     /// </summary>
     bool IsSuspended => _plan.Instances.Exists(one => one.IsExclusive)
-        || _plan is { Live.HasLog: true, Rollout: { Generation.HasLog: true, Step: > RolloutStep.Preparing } }
-            or { Rollout: { TakesFiles: not null, Step: > RolloutStep.Preparing } };
+        || _plan is { Rollout: { Step: > RolloutStep.Preparing, KeepsServices: false } }
+            and ({ Live.HasLog: true, Rollout.Generation.HasLog: true } or { Rollout.TakesFiles: not null });
+
+    /// <summary>Whether the live services make a planned stop. Requests then wait, and none meets a closed connection.
+    /// </summary>
+    bool ServicesLeave => _plan.Primary() is { HoldsServices: true } primary && primary.Generation == _plan.Live
+        && (primary.Goal == InstanceGoal.Stop || primary.Status.IsLeaving);
 
     public static ProcessPlan Reconcile(ProcessPlan plan, PlanInputs inputs)
     {
@@ -69,14 +74,18 @@ sealed class ProcessPlanner
     {
         if (_plan is { Live: { } live, IsAsleep: false } && !_inputs.IsDisabled && !IsSuspended)
         {
-            foreach (var type in _inputs.Live!.Types())
+            if (live.RollsCode)
+                yield return new(live, AppProcess.StackType, 1);
+            foreach (var type in ServicesLeave ? [] : _inputs.Live!.Types())
             {
-                for (var number = 1; number <= ProcessRules.CountOf(type, _plan, _inputs.Live); number++)
+                for (var number = 1; number <= ProcessRules.CountOf(type, _plan, _inputs.Live!); number++)
                     yield return new(live, type, number);
             }
         }
         if (_plan.Rollout is not { } rollout)
             yield break;
+        if (rollout is { Generation.RollsCode: true, KeepsServices: false })
+            yield return new(rollout.Generation, AppProcess.StackType, 1);
         // One instance must show that the version starts, even if none is to run afterwards.
         var first = _inputs.Next!.Types().First();
         var count = ProcessRules.CountOf(first, RolloutRules.Switch(_plan, _inputs.Live, _inputs.Next), _inputs.Next);
@@ -132,10 +141,13 @@ sealed class ProcessPlanner
             return !started.Any();
         if (instance.OwnsLog && started.Any(one => one.UsesSession))
             return false;
+        if (instance.IsBesideServices && _plan.Primary()
+            is not { Goal: InstanceGoal.Run, Status: { State: InstanceState.Ready, IsLeaving: false } })
+            return false;
         if (_plan.IsCandidate(instance))
         {
-            return _plan.Rollout!.Step == RolloutStep.Starting
-                || (_plan.Rollout.Step == RolloutStep.Releasing && instance == _plan.FirstCandidate());
+            return _plan.Rollout!.Step == RolloutStep.Starting || (_plan.Rollout.Step == RolloutStep.Releasing
+                && (instance.HoldsServices || instance == _plan.FirstCandidate()));
         }
         // A worker waits for the one that it replaces.
         return instance.IsWeb || started.All(one => one.Name != instance.Name);

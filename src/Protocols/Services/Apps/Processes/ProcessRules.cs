@@ -36,6 +36,7 @@ static class ProcessRules
     {
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
+        { Instances: > 1, IsStateful: true } => "process.instances beside a service",
         { Volumes: { } kept } when kept.Contains(ProcessSpec.AppPath) => $"the volume {ProcessSpec.AppPath}",
         var process when AddOns.In(process).Any(static one => one.Environment.ContainsKey(PostgresServer.DataVariable))
             => "that image of PostgreSQL",
@@ -67,14 +68,19 @@ static class ProcessRules
             }
             if (count is < 0 or > InstancesPerAppMax)
                 throw Input.Wrong($"the count of {type}", $"0 to {InstancesPerAppMax}");
-            if (process.IsStateful && type == process.MainType && count > 1)
-                throw Input.Wrong($"the count of {type}", "0 or 1, because one instance holds the database or volume");
+            if (type == process.MainType && count > 1 && WhyOnlyOne(process) is { } reason)
+                throw Input.Wrong($"the count of {type}", $"0 or 1, because {reason}");
         }
         var scale = plan.Scale.SetItems(counts.IntersectBy(process.Types(), one => one.Key));
         plan = plan with { Scale = scale, IsAsleep = false, Declines = [] };
         return process.Types().Sum(type => CountOf(type, plan, process)) <= InstancesPerAppMax ? plan
             : throw new Refusal(Refusal.OverLimit, $"an app may have at most {InstancesPerAppMax} instances");
     }
+
+    /// <returns>Null if the app can have several instances of its main type.</returns>
+    public static string? WhyOnlyOne(AppProcess process) => !process.IsStateful || process.MayRollCode ? null
+        : (process with { Idle = null }).MayRollCode ? "an app with process.idle sleeps together with its services"
+        : "one instance holds the database or volume";
 
     /// <summary>Disables a service of the stack with a count of 0, and enables it with 1.</summary>
     public static ProcessPlan ScaleService(ProcessPlan plan, AppProcess process, string service, int count)
@@ -98,9 +104,11 @@ static class ProcessRules
             return null;
         if (plan.Live is not { } live)
             return "no version of the app has started; deploy it again";
-        if (CountOf(process.MainType, plan, process) == 0)
+        if (CountOf(process.MainType, plan, process) == 0 && (needsWeb || !live.RollsCode))
             return $"the app is scaled to 0; run `quil app scale {app.Name} {process.MainType}=1`";
-        var main = plan.Instances.FindAll(one => one.IsMain && one.Goal != InstanceGoal.Stop);
+        // Code that runs beside its services does not start without them.
+        var isOfWeb = needsWeb && live.RollsCode && plan.Primary() is { } primary && !IsDown(primary);
+        var main = plan.Instances.FindAll(one => (isOfWeb ? one.IsWeb : one.IsMain) && one.Goal != InstanceGoal.Stop);
         return main.Count == 0 || !main.TrueForAll(IsDown) ? null
             : main[0].IsStranded ? $"its host is lost, and the pool {live.Pool} has no other for it; see `quil host ls`"
             : main[0].Status.Error ?? InstancePlacement.Problem(plan, live);
@@ -122,9 +130,10 @@ static class ProcessRules
     public static int CountOf(string type, ProcessPlan plan, AppProcess process)
     {
         var main = plan.Scale.GetValueOrDefault(process.MainType, process.Instances ?? 1);
+        var holdsData = process.IsStateful && plan.Live?.RollsCode != true;
         if (type == process.MainType)
-            return process.IsStateful ? Math.Min(main, 1) : main;
+            return holdsData ? Math.Min(main, 1) : main;
         var usual = WorkerTypes.IsTask(type) && type != process.Types().First() ? 0 : 1;
-        return process.IsStateful && main == 0 ? 0 : plan.Scale.GetValueOrDefault(type, usual);
+        return holdsData && main == 0 ? 0 : plan.Scale.GetValueOrDefault(type, usual);
     }
 }

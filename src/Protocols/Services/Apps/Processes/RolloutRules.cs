@@ -13,9 +13,9 @@ static class RolloutRules
         {
             RolloutStep.Preparing when plan.Candidates().All(one => one.State == InstanceState.Prepared)
                 => RolloutStep.Stopping,
-            RolloutStep.Stopping when !first.OwnsLog
+            RolloutStep.Stopping when plan.Candidates().FirstOrDefault(one => one.OwnsLog) is not { } owner
                 || plan.Instances.TrueForAll(one
-                    => one == first || !(one.UsesSession || one.Id == rollout.TakesFiles?.Instance))
+                    => one == owner || !(one.UsesSession || one.Id == rollout.TakesFiles?.Instance))
                 => rollout.RunsRelease ? RolloutStep.Releasing : RolloutStep.Starting,
             RolloutStep.Releasing when first.State is InstanceState.Starting or InstanceState.Ready
                 => RolloutStep.Starting,
@@ -36,13 +36,27 @@ static class RolloutRules
     /// <summary>Whether the rollout depends on this instance's run of the release command. A migration of the database
     /// exists only on that instance's disk until the switch.</summary>
     public static bool OwesRelease(ProcessPlan plan, AppInstance instance)
-        => plan.Rollout is { RunsRelease: true } rollout && plan.IsCandidate(instance)
+        => plan.Rollout is { RunsRelease: true } rollout && plan.IsCandidate(instance) && !instance.HoldsServices
             && instance.Goal == InstanceGoal.Run && (rollout.Step == RolloutStep.Releasing || instance.OwnsLog);
 
     /// <summary>Whether this candidate, being ready, may complete the rollout.</summary>
     public static bool MaySwitch(ProcessPlan plan, long candidate) => plan.FirstCandidate()?.Id == candidate
         && plan.Candidates().All(one
             => one.Goal == InstanceGoal.Run && (one.Id == candidate || one.State == InstanceState.Ready));
+
+    /// <summary>Whether the services of the live version work, and need no change for the next one.</summary>
+    /// <param name="live">With the secrets of its stack, like the next one.</param>
+    public static bool KeepsServices(ProcessPlan plan, AppManifest live, AppManifest next)
+    {
+        return plan.Primary() is { IsMain: true, Goal: InstanceGoal.Run, IsStranded: false } primary
+            && primary.Generation == plan.Live && primary.State == InstanceState.Ready && !plan.IsAsleep
+            && VolumeRules.LimitOf(live) == VolumeRules.LimitOf(next) && live.Process is { HasOwnCode: true }
+            && FingerprintsOf(live).SequenceEqual(FingerprintsOf(next));
+
+        // An add-on takes none of the app's secrets.
+        static IEnumerable<string> FingerprintsOf(AppManifest manifest) => (manifest.Process!.Stack?.Services ?? [])
+            .Select(service => ServiceSpecs.FingerprintOf(service, manifest, new Dictionary<string, string>()));
+    }
 
     /// <summary>What a rollout that begins now means for disabled services and running commands.</summary>
     public static IEnumerable<string> Notes(string app, ProcessPlan plan, AppProcess next)
@@ -53,7 +67,7 @@ static class RolloutRules
             yield return $"{task} is taken for a task, and does not start; `quil app scale {app} {task}=1` starts it";
         foreach (var one in plan.Instances.Where(one => one is { IsOneOff: true, Goal: InstanceGoal.Run }))
         {
-            if (one.SharesDatabase)
+            if (one.SharesDatabase && (one.UsesSession || plan.Rollout?.KeepsServices != true))
                 yield return $"the command {one.Name} is stopped{(one.UsesSession ? "" : " if its service restarts")}";
         }
     }
@@ -62,6 +76,8 @@ static class RolloutRules
     public static ProcessPlan Switch(ProcessPlan plan, AppProcess? old, AppProcess next) => plan with
     {
         Live = plan.Rollout!.Generation,
+        Instances = plan.Instances.ConvertAll(one => plan.Rollout.KeepsServices && one.HoldsServices
+            && one.Generation == plan.Live ? one with { Generation = plan.Rollout.Generation } : one),
         Rollout = null,
         IsAsleep = false,
         Probation = null,

@@ -47,6 +47,15 @@ sealed class ServiceSpecs(DeployedApp app, string password, IReadOnlyDictionary<
         => JsonSerializer.Serialize(resolved with { Reference = "", Digest = null }, AppJson.Default.StackService)
             + $"{IsStrict} {SharesVolume} {DiskBytes} " + string.Join(' ', app.Manifest.Outbound);
 
+    /// <summary>Compares versions away from their primary, and so without what only that knows.</summary>
+    public static string FingerprintOf(
+        StackService service, AppManifest manifest, IReadOnlyDictionary<string, string> secrets)
+    {
+        var app = new DeployedApp { Serial = 0, Version = 0, User = null!, Manifest = manifest, Secrets = secrets };
+        var specs = new ServiceSpecs(app, password: "", aws: new Dictionary<string, string>(), node: "");
+        return specs.FingerprintOf(specs.Resolve(service));
+    }
+
     public ProcessSpec SpecOf(StackService resolved)
         => new([.. resolved.Archives.Select(archive => archive.Sha256)], ServiceRules.CommandOf(resolved))
         {

@@ -81,6 +81,7 @@ static class AppFeed
             ["EarlierSites"] = manifest[nameof(AppManifest.Site)] is null ? null
                 : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = secrets.ToJson(),
+            ["Passwords"] = ServicePasswords.For(tx, app) is { Count: > 0 } passwords ? passwords.ToJson() : null,
             ["Commit"] = version.Commit,
             ["Branch"] = version.Origin?.Branch,
             ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
@@ -100,6 +101,9 @@ static class AppFeed
             IsRestored = app.IsRestored == true,
             Pool = app.Pool,
             Domains = app.Domains ?? [],
+            Links = app.Links ?? [],
+            ServicePasswords = output["Passwords"] is { } passwords
+                ? RegistryJson.From<Dictionary<string, string>>(passwords) : [],
             PasswordHash = app.PasswordHash,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
             Plan = output["Plan"]?.Deserialize(ProcessJson.Default.ProcessPlan),

@@ -147,8 +147,8 @@ static class ManifestRules
             Require(path is ['/', ..], "scratch", path, "an absolute path as the app sees it, such as \"/app/var\"");
         var (count, most) = (process.Instances ?? 1, ProcessRules.InstancesPerAppMax - process.Workers.Count);
         Require(count >= 1 && count <= most, "process.instances", $"{count}", $"1 to {most}");
-        Require(count == 1 || !process.IsStateful,
-            "process.instances", $"{count}", "1, because one instance holds the app's database or volume");
+        var reason = ProcessRules.WhyOnlyOne(process);
+        Require(count == 1 || reason is null, "process.instances", $"{count}", $"1, because {reason}");
     }
 
     static void CheckVolume(AppManifest manifest)

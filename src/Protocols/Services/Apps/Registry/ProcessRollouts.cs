@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Wire;
 
@@ -30,6 +31,12 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         && VolumeRules.HoldsChanges(Plan, ProcessOf(next)!, Log);
 
     DatabaseRow? Log => DatabaseRows.Find(tx, App.Name);
+
+    /// <summary>Whether more instances are wanted than the one that holds the services too. A restart parts them.
+    /// </summary>
+    public bool MustSeparateCode => Plan.Live is { RollsCode: false } live
+        && ProcessOf(live) is { MayRollCode: true } code
+        && Plan.Scale.GetValueOrDefault(code.MainType, code.Instances ?? 1) > 1;
 
     /// <summary>Call this when the database's log is replaced. The primary is fenced, and the app restarts on the log.
     /// </summary>
@@ -74,8 +81,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         if (manifest.Process is not null || manifest.IsProcessFunction)
             ProcessRules.RequireMayDeploy(tx);
         RequireSettled();
-        if (manifest.Process is { IsStateful: true } next && Plan.Live is { HasLog: false }
-            && Plan.Scale.GetValueOrDefault(next.MainType) > 1)
+        if (manifest.Process is { IsStateful: true } next && !(next.MayRollCode && tx.Level >= ChainLevel.Defaults)
+            && Plan.Live is { HasLog: false } or { RollsCode: true } && Plan.Scale.GetValueOrDefault(next.MainType) > 1)
         {
             throw new Refusal(AppCalls.Conflict, "that version has a database or a volume, which only one instance can "
                 + $"hold; first run `quil app scale {app.Name} {next.MainType}=1`");
@@ -157,8 +164,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     /// <summary>Call this before a candidate starts, so that a failure can name the position to go back to.</summary>
     public void NoteVolumePosition()
     {
-        if (Plan.Rollout is not { Generation.HasVolume: true, VolumeBefore: null } rollout || HoldsVolume
-            || rollout.Generation.Version == Plan.Live?.Version || Log?.Head is not { Image.IsVolume: true } head)
+        if (Plan.Rollout is not { Generation.HasVolume: true, VolumeBefore: null, KeepsServices: false } rollout
+            || HoldsVolume || rollout.Generation.Version == Plan.Live?.Version
+            || Log?.Head is not { Image.IsVolume: true } head)
             return;
         Plan = Plan with { Rollout = rollout with { VolumeBefore = head.Sequence } };
         Commit();
@@ -259,8 +267,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         VersionRetention.Apply(tx, App);
         var kept = Plan.Live is { HasVolume: true } ? VolumeRules.PathsOf(ProcessOf(Plan.Live)!) : [];
         update = update with { Notes = [.. update.Notes, .. VolumeRules.Notes(kept, update.Manifest, Log)] };
-        update = update with { Notes = [.. update.Notes, .. RolloutRules.Notes(App.Name, Plan, process)] };
-        update = update with { Notes = [.. update.Notes, .. AppPools.NotesOnMove(App.Name, App.Pool, pool)] };
+        var move = AppPools.NotesOnMove(App.Name, App.Pool, pool).ToList();
         // A version that is live without having started has no instances that could stay behind.
         if (Plan.Live is null && version == App.Version)
             SetPool(pool);
@@ -268,9 +275,26 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
             isDeploy && process.Release is not null,
             tx.Now + (long)ProcessRules.LimitOf(Maintenance).TotalMilliseconds);
         Plan = Plan with { Rollout = rollout with { TakesFiles = files, Maintenance = Maintenance } };
+        SeparateCode(process);
+        update = update with { Notes = [.. update.Notes, .. RolloutRules.Notes(App.Name, Plan, process), .. move] };
         Commit();
         return update with { App = App with { Version = version }, Rollout = id };
     }
+
+    /// <summary>Lets the rollout's code run apart from its services. Changes that are held until the switch must stay
+    /// within the instance that makes it.</summary>
+    void SeparateCode(AppProcess next)
+    {
+        if (!next.MayRollCode || tx.Level < ChainLevel.Defaults || HoldsVolume)
+            return;
+        var generation = Plan.Rollout!.Generation with { RollsCode = true };
+        var keeps = Plan.Live is { } live && live.Pool == generation.Pool
+            && RolloutRules.KeepsServices(Plan, WholeManifestOf(live.Version), WholeManifestOf(generation.Version));
+        Plan = Plan with { Rollout = Plan.Rollout with { Generation = generation, KeepsServices = keeps } };
+        ServicePasswords.Want(tx, serial);
+    }
+
+    AppManifest WholeManifestOf(int version) => AppRows.WholeManifest(tx, App with { Version = version });
 
     FileSource? SourceOf(long? instance) => instance is not { } id ? null
         : Plan.Find(id) is { Goal: InstanceGoal.Run, Member: { } member } ? new(id, member)
@@ -305,7 +329,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         return Math.Max(Count(Plan, inputs.Live), Count(next, inputs.Next));
 
         static int Count(ProcessPlan? plan, AppProcess? process) => plan?.Live?.Pool is null ? 0
-            : process!.Types().Sum(type => ProcessRules.CountOf(type, plan, process));
+            : process!.Types().Sum(type => ProcessRules.CountOf(type, plan, process)) + (plan.Live.RollsCode ? 1 : 0);
     }
 
     AppUpdate StopProcesses(AppUpdate update)

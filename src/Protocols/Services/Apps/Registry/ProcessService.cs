@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
@@ -63,6 +64,9 @@ sealed class ProcessService(TableTransaction tx, Input input)
         nameof(ProcessCalls.GetApp) => GetApp(Caller),
         nameof(ProcessCalls.Launch) => ProcessJson.Default.ToOutput(Launch(Caller)),
         nameof(ProcessCalls.Switch) => Switch(Caller),
+        nameof(ProcessCalls.SharePassword) => SharePassword(Caller),
+        nameof(ProcessCalls.Link) => RegistryJson.ToNode(AppLinks.Add(tx, App, _request.Link!)),
+        nameof(ProcessCalls.Unlink) => RegistryJson.ToNode(AppLinks.Remove(tx, App, _request.Link!)),
         _ => throw Refusal.UnknownAction(action),
     };
 
@@ -105,7 +109,11 @@ sealed class ProcessService(TableTransaction tx, Input input)
     AppUpdate Scale(ProcessPlan scaled)
     {
         Rollouts.RequireSettled();
+        if (RequireProcess() is { MayRollCode: true } process && scaled.Scale.GetValueOrDefault(process.MainType) > 1)
+            tx.RequireLevel(ChainLevel.Defaults, "more than one instance beside a service");
         Commit(scaled);
+        if (Rollouts.MustSeparateCode)
+            return Restart();
         return new(App, AppRows.Manifest(tx, App), [.. Plan.Instances.Where(one => one.Member is null)
             .Select(one => $"{one.Name} has no member yet; see `quil app ps {App.Name}`")]);
     }
@@ -142,7 +150,8 @@ sealed class ProcessService(TableTransaction tx, Input input)
         {
             IsExclusive = isExclusive,
         };
-        if (instance.SharesDatabase && ProcessRules.CountOf(RequireProcess().MainType, Plan, RequireProcess()) == 0)
+        if (instance.SharesDatabase && !generation.RollsCode
+            && ProcessRules.CountOf(RequireProcess().MainType, Plan, RequireProcess()) == 0)
             throw new Refusal(AppCalls.Conflict, "no instance holds the database or volume; use --exclusive");
         Commit(Plan.With(instance) with { IsAsleep = Plan.IsAsleep && !instance.SharesDatabase });
         return new(App.Serial, App.Revision, instance);
@@ -219,6 +228,15 @@ sealed class ProcessService(TableTransaction tx, Input input)
             Plan.IsCandidate(instance) && Rollouts.HoldsVolume);
     }
 
+    JsonObject SharePassword(AppInstance instance)
+    {
+        if (instance != Plan.Primary())
+            throw ProcessCalls.PlanChanged();
+        if (ServicePasswords.TrySave(tx, App.Serial, _request.Password!))
+            AppLinks.SourcesOf(tx, App).Prepend(App).ToList().ForEach(app => AppFeed.Republish(tx, app));
+        return [];
+    }
+
     JsonObject Switch(AppInstance instance)
     {
         if (instance.Generation == Plan.Live)
@@ -230,6 +248,9 @@ sealed class ProcessService(TableTransaction tx, Input input)
             DatabaseLog.Commit(tx, migration);
         Rollouts.Switch(_request.Note);
         Plan = Plan with { Completed = _request.Status?.Completed };
-        return Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
+        Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
+        if (Rollouts.MustSeparateCode && !App.IsDisabled)
+            Rollouts.Restart();
+        return [];
     }
 }

@@ -40,6 +40,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
     public AppUpdate Remove()
     {
+        AppLinks.OnAppRemoved(tx, app);
         if (ProcessRows.Plan(tx, app.Serial) is not null)
             ProcessRows.Save(tx, app.Serial, new());
         HostedApps.Reserve(tx, app.Serial, 0);

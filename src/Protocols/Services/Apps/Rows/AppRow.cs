@@ -25,6 +25,9 @@ sealed record AppRow(
 
     /// <summary>The pool whose hosts run it; null for the members.</summary>
     public string? Pool { get; init; }
+
+    /// <summary>What it may reach of other apps; null for nothing.</summary>
+    public IReadOnlyList<AppLink>? Links { get; init; }
 }
 
 /// <summary>A version without its manifest. Times are milliseconds since 1970.</summary>

@@ -82,6 +82,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
     /// <summary>The app's outbound list.</summary>
     public IReadOnlyList<string> Outbound { get; init; } = [];
 
+    /// <summary>Null unless it belongs to a process app.</summary>
+    public PrivateNames? PrivateNames { get; init; }
+
     /// <summary>Wraps the sandbox's end of each outbound connection, as a database's output gate does.</summary>
     public Func<Stream, Stream> WrapOutbound { get; init; } = stream => stream;
 
