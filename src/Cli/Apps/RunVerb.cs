@@ -6,7 +6,7 @@ using QuilActors.Sandbox;
 namespace QuilActors.Cli.Apps;
 
 /// <summary><c>quil app run</c>: connects the standard streams to a command in a new sandbox, and ends with its exit
-/// code.</summary>
+/// code. <c>quil app stop</c> ends such a command from elsewhere.</summary>
 sealed class RunVerb(CliContext context, AdminClient admin, string app)
 {
     /// <summary>What a shell reports for a program that SIGPIPE has ended.</summary>
@@ -18,35 +18,84 @@ sealed class RunVerb(CliContext context, AdminClient admin, string app)
     {
         var app = new AppArgument();
         var command = new Argument<string[]>("command")
-        { Description = "after --: a program with its arguments, or one shell line", Arity = ArgumentArity.OneOrMore };
+        {
+            Description = "after --: a program with its arguments, one shell line, or a task of the Procfile; "
+                + "with --tty, by default a shell",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
         var exclusive = new Option<bool>("--exclusive") { Description = "stop the app, to lock its database" };
         var service = ServiceVerbs.Option("run it inside this service of a stack; by default its web service");
         // No short forms, which would take the -u or -t of a command that does not follow --.
         var user = new Option<string?>("--user")
         { Description = "in a container: run it as this user", HelpName = "user[:group]" };
-        var terminal = new Option<bool>("--tty") { Description = "in a container: give it a terminal" };
+        var terminal = new Option<bool>("--tty") { Description = "give it a terminal" };
+        var detach = new Option<bool>("--detach") { Description = "return once it has started, and log its output" };
+        var limit = DurationOption.Create("--time-limit", "stop a detached command after this time; by default 1d",
+            DurationOption.Second, ScheduledCommand.TimeoutMax);
         return Verb.Plain("run", "Run a command with a process app's files and settings", async (parsed, cancel) =>
         {
-            var words = parsed.GetValue(command)!;
-            if (words[0] is "" or ['-', ..])
-                throw new CliException(ExitCode.Usage, "Usage", $"'{words[0]}' is neither an option nor a program",
-                    "write the command after --, as in `quil app run shop -- ls -l`");
-            // A plain word needs no shell, which an image may lack.
-            if (words is [var line] && ShellWord.Quote(line) != line)
-                words = AppProcess.Shell(line);
+            var (hasTerminal, detaches) = (parsed.GetValue(terminal), parsed.GetValue(detach));
+            if (detaches ? hasTerminal : parsed.GetValue(limit) is not null)
+            {
+                throw new CliException(ExitCode.Usage, "Usage",
+                    detaches ? "a detached command has no terminal" : "--time-limit needs --detach");
+            }
+            var words = WordsOf(parsed.GetValue(command) ?? [], hasTerminal);
             using var admin = context.Admin(parsed);
             AppRunRequest request = new(words, parsed.GetValue(exclusive), HasInput: true, parsed.GetValue(service))
             {
                 User = parsed.GetValue(user),
             };
-            return await new RunVerb(context, admin, parsed.GetValue(app)!)
-                .RunAsync(parsed.GetValue(terminal) ? WithTerminal(request) : request, cancel);
-        }, app, command, exclusive, service, user, terminal);
+            var verb = new RunVerb(context, admin, parsed.GetValue(app)!);
+            return await (detaches ? verb.DetachAsync(parsed, request, parsed.GetValue(limit), cancel)
+                : verb.RunAsync(hasTerminal ? WithTerminal(request) : request, cancel));
+        }, app, command, exclusive, service, user, terminal, detach, limit);
     }
+
+    public static Command Stop(CliContext context)
+    {
+        var app = new AppArgument();
+        var instance = new Argument<string>("instance") { Description = "as `quil app ps` names it, such as run.1" };
+        return Verb.Ask(context, "stop", "Stop a one-off, detached or scheduled command",
+            async (parsed, admin, print, cancel) =>
+            {
+                var stopping = await admin.CallAsync(app.Route(parsed, AppProcessRoutes.Stop)
+                    .With(AppProcessRoutes.Instance, parsed.GetValue(instance)), cancel);
+                print.One(stopping, AppViewJson.Default.AppCommandView, ("stopping", stopping.Instance));
+            }, app, instance);
+    }
+
+    static string[] WordsOf(string[] given, bool hasTerminal) => given switch
+    {
+        [] when hasTerminal => AppProcess.Shell("command -v bash >/dev/null && exec bash; exec sh"),
+        [] or ["" or ['-', ..], ..] => throw new CliException(ExitCode.Usage, "Usage",
+            given is [] ? "the command is missing" : $"'{given[0]}' is neither an option nor a program",
+            "write the command after --, as in `quil app run shop -- ls -l`; --tty alone opens a shell"),
+        // A plain word needs no shell, which an image may lack.
+        [var line] when ShellWord.Quote(line) != line => AppProcess.Shell(line),
+        _ => given,
+    };
 
     public static AppRunRequest WithTerminal(AppRunRequest request)
         => Keyboard.Window is var (columns, rows) ? request with { Columns = columns, Rows = rows }
             : request with { Columns = 80, Rows = 24 };
+
+    async Task<int> DetachAsync(ParseResult parsed, AppRunRequest request, TimeSpan? limit, CancellationToken cancel)
+    {
+        var started = await admin.CallAsync(AppProcessRoutes.Detach.With(AppRoutes.App, app),
+            new(request.Command, request.IsExclusive, request.Service, request.User, (long?)limit?.TotalSeconds),
+            cancel);
+        var advice = $"`quil app logs {app} --service run` has its output";
+        if (started is { ExitCode: > 0 } or { Error: not null })
+        {
+            throw new CliException(Math.Max(started.ExitCode ?? 0, ExitCode.Failed), "RunFailed",
+                started.Error ?? $"the command exited with code {started.ExitCode}", advice);
+        }
+        context.Printer(parsed).One(started, AppViewJson.Default.AppCommandView, ("started", started.Instance));
+        context.Say(parsed, started.ExitCode is null
+            ? $"{advice} and its outcome, and `quil app stop {app} {started.Instance}` ends it" : advice);
+        return ExitCode.Ok;
+    }
 
     public async Task<int> RunAsync(AppRunRequest request, CancellationToken cancel)
     {

@@ -94,6 +94,11 @@ static partial class ThreadNamespaces
         Check(mount(type, target, type, flags, options), $"mount {type} at {target}");
     }
 
+    /// <summary>Mounts an empty set of pseudo-terminals. Only this namespace has their paths, so they may be open to
+    /// every user.</summary>
+    public static void MountTerminals(string target)
+        => Check(mount("devpts", target, "devpts", NoSetUser, "newinstance,mode=666,ptmxmode=600"), "mount devpts");
+
     /// <summary>Takes a mount out of the tree. Open descriptors of it stay usable.</summary>
     public static void Detach(string target)
     {

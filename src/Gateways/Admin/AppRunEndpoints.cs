@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -23,7 +24,12 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
     [
         AppProcessRoutes.Run.HandleRaw(context, RunAsync),
         AppProcessRoutes.SendInput.HandleRaw(ReceiveInputAsync),
+        AppProcessRoutes.Detach.Handle(context, DetachAsync),
+        AppProcessRoutes.Stop.Handle(context, StopAsync),
     ];
+
+    static string? ErrorOf(ProcessExit? exit)
+        => exit is null or { Cause: ExitCause.Exited } ? null : $"{exit.Cause}: the command {exit.Message}";
 
     static Task WriteAsync(HttpContext http, AppRunEvent item)
         => JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(item, AppProcessRoutes.Run.Line));
@@ -48,11 +54,7 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         try
         {
             var exit = await run(new(input, output.Writer.AsStream(), error.Writer.AsStream()));
-            return new()
-            {
-                ExitCode = exit.Code,
-                Error = exit.Cause == ExitCause.Exited ? null : $"{exit.Cause}: the command {exit.Message}",
-            };
+            return new() { ExitCode = exit.Code, Error = ErrorOf(exit) };
         }
         catch (Refusal refusal)
         {
@@ -85,16 +87,55 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
         }
     }
 
-    async Task RunAsync(HttpContext http, AppPlatform apps)
+    /// <summary>Checks a request, and names its service and its task's command as the app does.</summary>
+    async Task<(DeployedApp App, AppRunRequest Request)> ResolveAsync(
+        HttpContext http, AppPlatform apps, AppRunRequest? request)
     {
-        var request = await AdminRequest.ReadJsonAsync(http.Request.Body, AppViewJson.Default.AppRunRequest,
-            AppProcessRoutes.RequestBytesMax, http.RequestAborted);
         if (request is not { Command: [_, ..] command } || command.Any(static word => word?.Contains('\0') != false))
             throw AdminException.BadRequest("""the body must be like {"command":["ls","-l"]}""");
         var app = await AppRequests.FindProcessAppAsync(context, http, apps);
         var remedy = app.Manifest.Process!.IsCompose ? "; a service of a profile needs a deploy with --profile" : "";
         var service = request.Service is { } name
             ? ServiceTargets.Require(name, ServiceTargets.NamesOf(app.Manifest.Process), remedy) : null;
+        if (service is null && command is [var task] && WorkerTypes.IsTask(task)
+            && app.Manifest.Process.Workers.GetValueOrDefault(task) is { } line)
+            command = AppProcess.Shell(line);
+        return (app, request with { Command = command, Service = service });
+    }
+
+    async Task<AppCommandView> DetachAsync(HttpContext http, AppPlatform apps)
+    {
+        // The audit log must not pick fields from a command, which may contain secrets.
+        var sent = await AppBuildEndpoints.ReadPrivateAsync(AppProcessRoutes.Detach, http);
+        var seconds = sent.Seconds ?? TimeSpan.SecondsPerDay;
+        if (seconds < 1 || seconds > ScheduledCommand.TimeoutMax.TotalSeconds)
+            throw AdminException.BadRequest($"the time limit must be 1 s to {ScheduledCommand.TimeoutMax.Days} days");
+        var (app, request) = await ResolveAsync(
+            http, apps, new(sent.Command, sent.IsExclusive, Service: sent.Service) { User = sent.User });
+        await context.Services!.RequireLevelAsync(ChainLevel.Defaults, "a detached command", http.RequestAborted);
+        var (instance, exit) = await (await apps.Client.ProcessesAsync()).DetachAsync(app.Name,
+            new(request.Command, TimeSpan.FromSeconds(seconds), request.Service, OptionsOf(request)),
+            request.IsExclusive, http.RequestAborted);
+        return new(instance, exit?.Code, ErrorOf(exit));
+    }
+
+    async Task<AppCommandView> StopAsync(HttpContext http, AppPlatform apps)
+    {
+        // This node's copy of the plan may still have an earlier command of that name.
+        var app = AppCalls.ReadApp(
+            await context.Services!.AskAsync(AppCalls.Get(AppRequests.Name(http)), http.RequestAborted));
+        var name = http.PathValue(AppProcessRoutes.Instance).Trim().ToLowerInvariant();
+        var instance = app.Plan?.Instances.Find(one => one.IsOneOff && one.Name == name)
+            ?? throw AdminException.NotFound($"'{app.Name}' runs no one-off command {AppPaths.Quote(name)}",
+                $"`quil app ps {app.Name}` lists them as run.1 and so on; `quil app scale` stops other instances");
+        (await context.Services.AskAsync(ProcessCalls.StopOneOff(app.Name, instance.Id), http.RequestAborted)).Open();
+        return new(instance.Name);
+    }
+
+    async Task RunAsync(HttpContext http, AppPlatform apps)
+    {
+        var (app, request) = await ResolveAsync(http, apps, await AdminRequest.ReadJsonAsync(http.Request.Body,
+            AppViewJson.Default.AppRunRequest, AppProcessRoutes.RequestBytesMax, http.RequestAborted));
         var options = OptionsOf(request);
         var processes = await apps.Client.ProcessesAsync();
         var (id, input) = (RandomNumberGenerator.GetHexString(32, lowercase: true), new Pipe());
@@ -105,8 +146,8 @@ sealed class AppRunEndpoints(AdminContext context) : ICommandPalette
             await JsonLines.BeginAsync(http);
             await WriteAsync(http, new() { Run = id, HasOptions = options is null ? null : true });
             await WriteAsync(http, await RelayAsync(http, request.HasInput ? input.Reader.AsStream() : Stream.Null,
-                console => processes.RunAsync(app.Name, command, request.IsExclusive,
-                    console with { Options = options }, http.RequestAborted, service)));
+                console => processes.RunAsync(app.Name, request.Command, request.IsExclusive,
+                    console with { Options = options }, http.RequestAborted, request.Service)));
         }
         finally
         {

@@ -120,7 +120,7 @@ sealed record AppScaleRequest(IReadOnlyDictionary<string, int> Counts);
 sealed record AppMoveRequest(string? Pool);
 
 /// <summary>A one-off command.</summary>
-/// <param name="Command">The program and its arguments.</param>
+/// <param name="Command">The program and its arguments, or the name of a task in the app's Procfile.</param>
 /// <param name="IsExclusive">Stops the app meanwhile, so that the command may lock its database.</param>
 /// <param name="HasInput">Whether the client will send standard input.</param>
 /// <param name="Service">Runs it inside this service of a stack.</param>
@@ -130,12 +130,28 @@ sealed record AppRunRequest(
     /// <summary>In a container: runs it as this USER or USER:GROUP, each a name or a number.</summary>
     public string? User { get; init; }
 
-    /// <summary>In a container: gives it a terminal of this width. All its output is then standard output.</summary>
+    /// <summary>Gives it a terminal of this width. All its output is then standard output.</summary>
     public int? Columns { get; init; }
 
     /// <summary>The height of that terminal.</summary>
     public int? Rows { get; init; }
 }
+
+/// <summary>A one-off command that runs without a client.</summary>
+/// <param name="Command">The program and its arguments, or the name of a task in the app's Procfile.</param>
+/// <param name="IsExclusive">Stops the app meanwhile, so that the command may lock its database.</param>
+/// <param name="Service">Runs it inside this service of a stack.</param>
+/// <param name="User">In a container: runs it as this USER or USER:GROUP.</param>
+/// <param name="Seconds">It is stopped after this time: by default a day, and at most seven.</param>
+sealed record AppDetachRequest(
+    IReadOnlyList<string> Command, bool IsExclusive = false, string? Service = null, string? User = null,
+    long? Seconds = null);
+
+/// <summary>A one-off command that has started or was told to stop.</summary>
+/// <param name="Instance">Its name among the app's instances, such as run.1.</param>
+/// <param name="ExitCode">Absent unless it has ended already.</param>
+/// <param name="Error">Why it has ended, if not by itself.</param>
+sealed record AppCommandView(string Instance, int? ExitCode = null, string? Error = null);
 
 /// <summary>An event of a one-off command.</summary>
 sealed record AppRunEvent

@@ -186,5 +186,7 @@ sealed record AppInvocationView(
 [JsonSerializable(typeof(AppMoveRequest))]
 [JsonSerializable(typeof(AppRunRequest))]
 [JsonSerializable(typeof(AppRunEvent))]
+[JsonSerializable(typeof(AppDetachRequest))]
+[JsonSerializable(typeof(AppCommandView))]
 [JsonSerializable(typeof(AppForwardView))]
 sealed partial class AppViewJson : JsonSerializerContext;

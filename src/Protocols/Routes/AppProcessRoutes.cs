@@ -15,6 +15,7 @@ static class AppProcessRoutes
     public static readonly RouteParameter Rollout = new("rollout", "`rollout` of a change.");
     public static readonly RouteParameter Step = new("step", "Waits up to a second while the rollout is at this step.");
     public static readonly RouteParameter RunId = new("run", "`run` of the command's first event.");
+    public static readonly RouteParameter Instance = new("instance", "The name of a one-off command, such as `run.1`.");
     public static readonly RouteParameter Target = new("target", "A service and its port, such as `db:5432`.");
 
     public static readonly RouteParameter Service = new(
@@ -123,6 +124,21 @@ static class AppProcessRoutes
         Accepts = [RouteBody.Json<AppRunRequest>() with { RequiredFields = ["command"] }],
         Remark = "Closing the connection stops the command.",
     };
+
+    public static readonly AdminRoute<AppDetachRequest, AppCommandView> Detach = new(
+        "POST apps/{app}/commands", "Start a one-off command that writes to the app's log", AppViewJson.Default)
+    {
+        Commands = "quil app run",
+        Parameters = [AppRoutes.App],
+        RequestBytesMax = RequestBytesMax,
+        RequiredFields = ["command"],
+        IsLongRunning = true,
+        Remark = "The response waits only for its start. It is never repeated.",
+    };
+
+    public static readonly AdminRoute<AppCommandView> Stop = new(
+        "DELETE apps/{app}/commands/{instance}", "Begin to stop a one-off command", AppViewJson.Default)
+    { Commands = "quil app stop", Parameters = [AppRoutes.App, Instance], Statuses = [202] };
 
     public static readonly AdminRoute Forward = new("GET apps/{app}/tunnels/{target}", "Open a TCP tunnel to an app")
     {

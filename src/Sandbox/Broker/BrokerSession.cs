@@ -103,15 +103,23 @@ sealed class BrokerSession(BrokerChannel node, LaunchPlan plan, SafeFileHandle[]
     {
         var limits = new LimitWatch(
             plan, _keptBytes, usage => node.Send(BrokerVerb.Usage, BrokerChannel.Encode(usage)));
-        var group = _group = Spawn();
+        var group = _group = plan.Terminal is { } size ? SpawnOnTerminal(size) : Spawn(streams);
         CloseStreams();
         node.Send(BrokerVerb.Reply, BrokerChannel.Encode(group));
         new Thread(() => Supervise(group, limits)) { Name = "sandbox exit" }.Start();
     }
 
-    int Spawn() => !plan.IsIsolated ? NativeProcesses.Spawn(plan.Command, plan.Environment, [.. streams])
-        : _container?.Start(plan, streams) ?? plan.Nesting?.Start(plan, streams)
-            ?? BubblewrapProcess.Start(plan, streams, []).Monitor;
+    int SpawnOnTerminal(TerminalSize size)
+    {
+        _container?.Join();
+        using var terminal = TerminalRelay.Create(size, streams[0], streams[1], plan.IsIsolated);
+        return Spawn([terminal, terminal, terminal]);
+    }
+
+    int Spawn(SafeFileHandle[] ends)
+        => !plan.IsIsolated ? NativeProcesses.Spawn(plan.Command, plan.Environment, [.. ends])
+            : _container?.Start(plan, ends) ?? plan.Nesting?.Start(plan, ends)
+                ?? BubblewrapProcess.Start(plan, ends, []).Monitor;
 
     void Stop(bool isGraceful)
     {

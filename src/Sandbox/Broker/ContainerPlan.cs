@@ -26,6 +26,9 @@ sealed record ContainerPlan(IdRange Ids, ImageUser User, string[] Unshare, Conta
 
     /// <summary>Whether it is a further command in the running container that has the same folder.</summary>
     public bool IsExec { get; init; }
+
+    /// <summary>Whether its command begins a session itself, for which it must not lead one already.</summary>
+    public bool CreatesSession { get; init; }
 }
 
 /// <param name="Config">The JSON of the container, or of a further process in it. It contains secrets.</param>

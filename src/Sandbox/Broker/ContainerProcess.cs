@@ -11,6 +11,7 @@ namespace QuilActors.Sandbox;
 sealed class ContainerProcess(string folder, ContainerPlan plan)
 {
     static readonly ConcurrentDictionary<string, ContainerProcess> Running = [];
+    static readonly string[] NewSession = ["--new-session"];
 
     // Bubblewrap outside the container; zero with runc, which does not stay.
     int _monitor;
@@ -20,22 +21,32 @@ sealed class ContainerProcess(string folder, ContainerPlan plan)
     volatile bool _isInitPaused;
     string _thread = "";
 
-    string[] Options => ["--userns", BubblewrapProcess.FirstNamespace, "--new-session", .. PidOptions];
+    // The container in which a further command runs.
+    ContainerProcess? _host;
+
+    string[] Options
+        => ["--userns", BubblewrapProcess.FirstNamespace, .. plan.CreatesSession ? [] : NewSession, .. PidOptions];
 
     string[] PidOptions => plan.IsExec ? ["--pidns", BubblewrapProcess.SecondNamespace]
         : plan.Init == ContainerInit.None ? ["--unshare-pid", "--as-pid-1"] : ["--unshare-pid"];
 
+    /// <summary>Moves the thread of a further command into its container's namespaces, unless it is there.</summary>
+    public void Join()
+    {
+        if (!plan.IsExec || _host is not null)
+            return;
+        _host = Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
+        ThreadNamespaces.Join(_host._thread);
+    }
+
     /// <returns>The id of the process group.</returns>
     public int Start(LaunchPlan launch, SafeHandle[] streams)
     {
-        var host = !plan.IsExec ? null
-            : Running.GetValueOrDefault(folder) ?? throw new IOException("its container has ended");
-        if (host is not null)
-            ThreadNamespaces.Join(host._thread);
+        Join();
         _thread = ThreadNamespaces.CurrentThread;
-        var group = plan.Runc is null ? StartBubblewrap(launch, streams, host)
+        var group = plan.Runc is null ? StartBubblewrap(launch, streams, _host)
             : _first = RuncProcess.Start(launch, streams);
-        if (host is null)
+        if (_host is null)
             Running[folder] = this;
         return group;
     }

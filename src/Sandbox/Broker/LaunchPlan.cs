@@ -75,6 +75,9 @@ sealed record LaunchPlan
 
     public required string[] Command { get; init; }
 
+    /// <summary>Null unless the broker creates a terminal for the command. Runc creates its own.</summary>
+    public TerminalSize? Terminal { get; init; }
+
     public string[] Environment { get; init; } = [];
 
     /// <summary>Passed as descriptor 3, because they contain secrets and every user can read a command line.</summary>

@@ -5,8 +5,8 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>Receives the terminal that runc creates inside a container, and connects it to the sandbox's pipes.
-/// </summary>
+/// <summary>Connects a command's terminal to the sandbox's pipes. An instance receives the one that runc creates inside
+/// a container.</summary>
 sealed class TerminalRelay : IDisposable
 {
     const byte EndOfInput = 4;
@@ -19,17 +19,39 @@ sealed class TerminalRelay : IDisposable
         _listener.Listen();
     }
 
+    /// <summary>Creates the terminal of a command that runc does not start. The caller may then close its pipes.
+    /// </summary>
+    /// <param name="isIsolated">Whether the calling thread has a mount namespace of its own.</param>
+    /// <returns>The command's end.</returns>
+    public static SafeFileHandle Create(TerminalSize size, SafeHandle input, SafeHandle output, bool isIsolated)
+    {
+        if (isIsolated)
+            ThreadNamespaces.MountTerminals("/dev/pts");
+        var (master, slave) = PseudoTerminal.Open(isIsolated ? "/dev/pts/ptmx" : "/dev/ptmx");
+        using (master)
+        {
+            RawTerminal.Resize(master, size.Columns, size.Rows);
+            Connect(master, input, output);
+        }
+        return slave;
+    }
+
     /// <summary>Call this after runc has succeeded. The caller may then close its pipes.</summary>
     public void Begin(SafeHandle input, SafeHandle output)
     {
         using var runc = _listener.Accept();
         Descriptors.Receive(runc.SafeHandle, new byte[256], out var passed);
         using var terminal = passed.Single();
-        Copy(input, terminal, isInput: true);
-        Copy(terminal, output, isInput: false);
+        Connect(terminal, input, output);
     }
 
     public void Dispose() => _listener.Dispose();
+
+    static void Connect(SafeHandle terminal, SafeHandle input, SafeHandle output)
+    {
+        Copy(input, terminal, isInput: true);
+        Copy(terminal, output, isInput: false);
+    }
 
     static void Copy(SafeHandle from, SafeHandle to, bool isInput)
     {

@@ -39,11 +39,15 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         var (command, options) = (folder.CommandOf(further), further.Console?.Options);
         var runc = running.Container!.Runc is null ? null
             : new RuncPlan(Config.OfProcess(command, options).ToJsonString(), null, options?.Terminal is not null);
+        var (session, terminal) = runc is null ? (folder.SessionOf(further), further.Terminal) : ([], null);
+        string[] type = terminal is null ? [] : ["--setenv", "TERM", SandboxFolder.TerminalType];
         return running with
         {
             Command = runc is not null ? running.Command
-                : [.. running.Command.TakeWhile(word => word != EndOfOptions), EndOfOptions, .. command],
-            Container = running.Container with { IsExec = true, Runc = runc },
+                : [.. running.Command.TakeWhile(word => word != EndOfOptions), EndOfOptions, .. session, .. command],
+            HiddenArguments = [.. running.HiddenArguments, .. type],
+            Terminal = terminal,
+            Container = running.Container with { IsExec = true, Runc = runc, CreatesSession = session is [_, ..] },
             Network = null,
             Writable = [Path.Join(running.Folder, SandboxFolder.Temporary)],
             StopSignal = further.StopSignal,
@@ -59,8 +63,10 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
         Command = runc is not null ? [runc.Program!] :
         [
             .. BecomeUser(), .. BubblewrapPlan.Limits(settings, _spec),
-            settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", EndOfOptions, .. folder.CommandOf(_spec),
+            settings.RequireProgram("bwrap", "bubblewrap"), "--args", "3", EndOfOptions, .. folder.SessionOf(_spec),
+            .. folder.CommandOf(_spec),
         ],
+        Terminal = runc is null ? _spec.Terminal : null,
         HiddenArguments = runc is null ? [.. Options()] : [],
         Writable = [$"{LaunchPlan.Stage}/{LaunchPlan.Changes}"],
         WritablePaths = ["/"],
@@ -77,9 +83,10 @@ sealed class ContainerLaunch(SandboxSettings settings, SandboxFolder folder, Fun
             SystemFiles = [.. SystemFiles().ExceptBy(MountPoints, file => file.Path)],
             WorkingDirectory = WorkingDirectory,
             IsReadOnly = _spec.IsReadOnly,
+            CreatesSession = folder.SessionOf(_spec) is [_, ..],
             Runc = runc is null ? null : new(Config.OfContainer().ToJsonString(),
                 _container.Init == ContainerInit.None ? null : Inodes.RealPath(runc.Init!),
-                HasTerminal: _spec.Console?.Options?.Terminal is not null),
+                HasTerminal: _spec.Terminal is not null),
         },
     };
 

@@ -49,7 +49,7 @@ sealed class RuncConfig(SandboxSettings settings, SandboxFolder folder, IdRange 
         var variables = folder.Variables();
         variables["HOME"] = _spec.Environment.GetValueOrDefault("HOME", user.Home);
         if (options?.Terminal is not null)
-            variables.TryAdd("TERM", "xterm");
+            variables.TryAdd("TERM", SandboxFolder.TerminalType);
         var capabilities = _container.Capabilities.Select(name => $"CAP_{name}").ToList();
         // Runc looks each of these up as a name first, so a token's /etc/group could turn it into any other.
         var groups = user.Groups.Where(id => _container.TrustsUserNames || id != user.Group);

@@ -16,6 +16,8 @@ sealed class SandboxFolder
     /// <summary>The folder in the sandbox that has links to the runtimes.</summary>
     public const string CommandsPath = "/run/quil/bin";
 
+    public const string TerminalType = "xterm";
+
     const string TopLayer = "top";
     const int TextBytesMax = 1 << 20;
 
@@ -77,6 +79,15 @@ sealed class SandboxFolder
         return spec.Command;
     }
 
+    /// <summary>Put before a command that bubblewrap starts, this makes its terminal the controlling one, for Ctrl-C
+    /// and job control. It is empty without a terminal, and for an image that lacks the program.</summary>
+    public string[] SessionOf(ProcessSpec spec)
+    {
+        string[] roots = Spec.IsImage ? _archives : [""];
+        return spec.Terminal is not null && Array.Find(["/usr/bin/setsid", "/bin/setsid"],
+            path => Array.Exists(roots, root => Path.Exists(root + path))) is { } program ? [program, "-c"] : [];
+    }
+
     /// <inheritdoc cref="ImageUser.Resolve"/>
     public ImageUser ResolveUser(string? setting) => ImageUser.Resolve(
         setting, ReadText(FollowLinks("etc/passwd")) ?? "", ReadText(FollowLinks("etc/group")) ?? "");
@@ -93,6 +104,8 @@ sealed class SandboxFolder
         ];
         var variables = new Dictionary<string, string>(Spec.Environment);
         variables.TryAdd("PATH", string.Join(':', path));
+        if (Spec.Terminal is not null)
+            variables.TryAdd("TERM", TerminalType);
         variables.TryAdd("HOME",
             User?.Home ?? FindHome() ?? (Spec.IsImage || Spec.IsReadOnly ? "/tmp" : Spec.MountPoint));
         foreach (var (name, value) in MemoryHints.Variables(Spec.Limits.MemoryBytes))

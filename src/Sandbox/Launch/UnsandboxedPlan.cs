@@ -25,13 +25,16 @@ sealed partial class UnsandboxedPlan(SandboxSettings settings, SandboxFolder fol
         folder.RelocateScripts(Relocate(Spec.MountPoint));
         var variables = folder.Variables();
         variables.TryAdd("TMPDIR", Relocate("/tmp"));
+        // The leader of a session makes a terminal its own by opening it.
+        var session = Spec.Terminal is null ? "" : ": </dev/stdin; ";
         return new()
         {
             Folder = folder.Root,
             IsIsolated = false,
             Layers = folder.Layers,
-            Command = [.. AppProcess.Shell("""cd "$0" && exec "$@" """),
+            Command = [.. AppProcess.Shell($"""{session}cd "$0" && exec "$@" """),
                 Relocate(Spec.WorkingDirectory ?? Spec.MountPoint), .. Spec.Command.Select(RelocateAll)],
+            Terminal = Spec.Terminal,
             Environment = [.. variables.Select(pair => $"{pair.Key}={Adapt(pair.Key, pair.Value)}")],
             Writable = [Relocate(Spec.MountPoint), Relocate("/tmp"), Relocate(ProcessSpec.DataPath)],
             WritablePaths = [Spec.MountPoint, "/tmp", ProcessSpec.DataPath],

@@ -4,7 +4,7 @@ using QuilActors.Crypto.Linux;
 
 namespace QuilActors.Sandbox;
 
-/// <summary>The user's end of a container's terminal, for the command line, which makes no native calls itself.
+/// <summary>The user's end of a command's terminal, for the command line, which makes no native calls itself.
 /// </summary>
 sealed class Keyboard : IDisposable
 {

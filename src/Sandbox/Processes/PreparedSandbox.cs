@@ -133,11 +133,11 @@ sealed class PreparedSandbox : IDisposable
 
     static void RequireOptions(ProcessSpec spec, bool isContainer, bool hasRunc)
     {
-        if (spec.Console?.Options is null || hasRunc)
+        if (spec.Console?.Options?.User is null || hasRunc)
             return;
-        throw new Refusal(Refusal.Invalid, "--user and --tty need " + (isContainer
+        throw new Refusal(Refusal.Invalid, "--user needs " + (isContainer
             ? $"a container that runc has started; on the app's node, {RuncSupport.Remedy}, and restart the app"
-            : "a container, and this command runs as a plain process; leave them out"));
+            : "a container, and this command runs as a plain process; leave it out"));
     }
 
     static Cgroup? CgroupOf(SandboxSettings settings, string id)

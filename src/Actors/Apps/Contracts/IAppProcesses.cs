@@ -61,10 +61,21 @@ interface IAppProcesses
         string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel,
         string? service = null);
 
+    /// <summary>Starts a command that outlasts the call and this node, and whose output goes to the app's log.
+    /// </summary>
+    /// <returns>The name of its instance, and its exit if it has ended already.</returns>
+    Task<(string Instance, ProcessExit? Exit)> DetachAsync(
+        string app, DetachedCommand command, bool isExclusive, CancellationToken cancel);
+
     /// <summary>Begins to restart one service of the app's stack.</summary>
     /// <returns>The primary as it was just before.</returns>
     Task<InstanceInfo> RestartAsync(DeployedApp app, string service);
 }
+
+/// <param name="Words">The program and its arguments.</param>
+/// <param name="Timeout">It is stopped after this time.</param>
+sealed record DetachedCommand(
+    IReadOnlyList<string> Words, TimeSpan Timeout, string? Service = null, RunOptions? Options = null);
 
 /// <param name="Node">The name of its member; null if it has none.</param>
 /// <param name="Usage">Null if it is not running, or its member did not answer.</param>

@@ -97,7 +97,7 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
         if (_instance.App.IsNodeStopping)
             status = _instance.HandoverStatus();
         if (status is { State: InstanceState.Stopped } && _instance.Assigned.Schedule is not null)
-            status = status with { Error = ScheduledRun.ErrorOf(_instance.Console!.Exit) };
+            status = status with { Error = LoggedRun.ErrorOf(_instance.Console!.Exit) };
         // The plan may not show the last report yet.
         if (planned is null || status is null || _isReporting || status == (_sent ?? planned.Status))
             return;
@@ -109,6 +109,8 @@ sealed class InstanceActor : ReceiveActor, IWithTimers, IInspectable
 
     async Task<InstanceResponse> ServeAsync(InstanceRequest request)
     {
+        if (request.Operation == InstanceOperation.Detach)
+            return await new LoggedRun(_scope, _instance, "detached run").DetachAsync(request);
         if (request.Operation is not (InstanceOperation.Measure or InstanceOperation.RestartService)
             && _instance.Console is { } console)
             return await console.ServeAsync(request);

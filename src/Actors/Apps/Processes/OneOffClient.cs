@@ -28,6 +28,19 @@ sealed class OneOffClient(long id, Func<InstanceRequest, Task<InstanceResponse?>
         void End() => ending.Cancel();
     }
 
+    /// <summary>Waits until the command has started, and then leaves it to its member.</summary>
+    /// <returns>Null unless it has ended already.</returns>
+    public async Task<ProcessExit?> DetachAsync(DetachedCommand command, CancellationToken cancel)
+    {
+        var request = new InstanceRequest(id, InstanceOperation.Detach)
+        { Command = command.Words, Service = command.Service, Options = command.Options, Timeout = command.Timeout };
+        InstanceResponse response;
+        do
+            response = await AskAsync(request, cancel);
+        while (response.IsFull);
+        return response.Exit;
+    }
+
     /// <summary>A command must not take broken input for complete, so it is stopped instead.</summary>
     async Task CopyAsync(Func<Task> send)
     {

@@ -15,14 +15,14 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
 
     readonly Pipe _input = NewPipe(system), _output = NewPipe(system), _error = NewPipe(system);
     Func<Task>? _gate;
-    RunOptions? _options;
+    InstanceRequest? _begin;
     int _requests;
 
     /// <summary>Null until the client has sent it. It is never stored, since it may contain secrets.</summary>
-    public IReadOnlyList<string>? Command { get; private set; }
+    public IReadOnlyList<string>? Command => _begin?.Command;
 
     /// <inheritdoc cref="InstanceRequest.Service"/>
-    public string? Service { get; private set; }
+    public string? Service => _begin?.Service;
 
     /// <summary>Null until the command has ended and its commits are replicated, or it has failed.</summary>
     public ProcessExit? Exit { get; set; }
@@ -36,8 +36,16 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
         _gate = gate;
         return new(_input.Reader.AsStream(), _output.Writer.AsStream(), _error.Writer.AsStream())
         {
-            Options = _options,
+            Options = _begin?.Options,
         };
+    }
+
+    /// <returns>False if it has its command already.</returns>
+    public bool TryBegin(InstanceRequest request)
+    {
+        var isFirst = Interlocked.CompareExchange(ref _begin, request, null) is null;
+        changes.Notify();
+        return isFirst;
     }
 
     public void Fail(string reason) => Exit ??= new(ExitCause.Stopped, FailureCode, $"was stopped: {reason}");
@@ -66,10 +74,7 @@ sealed class OneOffConsole(ActorSystem system, ChangeSignal changes)
         switch (request.Operation)
         {
             case InstanceOperation.Begin:
-                _options ??= request.Options;
-                Service ??= request.Service;
-                Command ??= request.Command;
-                changes.Notify();
+                TryBegin(request);
                 return new();
             case InstanceOperation.Leave:
                 Abandon();

@@ -36,29 +36,15 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
         }
     }
 
-    public async Task<ProcessExit> RunAsync(
+    public Task<ProcessExit> RunAsync(
         string app, IReadOnlyList<string> command, bool isExclusive, ProcessConsole console, CancellationToken cancel,
-        string? service = null)
-    {
-        var ticket = ProcessCalls.Read<OneOffTicket>(
-            await scope.AskTableAsync(ProcessCalls.AddOneOff(app, isExclusive), cancel));
-        var (local, id) = (apps.Of(app, ticket.Serial), ticket.Instance.Id);
-        (DeployedApp App, Bytes32 Member)? placed = null;
-        try
-        {
-            while (!await local.Changes.UntilAsync(() => (placed = FindPrepared(local, ticket)) is not null, Recheck))
-                cancel.ThrowIfCancellationRequested();
-            return await new OneOffClient(id, Ask).RunAsync(command, service, console, cancel);
-        }
-        finally
-        {
-            if (placed is null || await Ask(new(id, InstanceOperation.Leave)) is null)
-                await scope.AskTableAsync(ProcessCalls.StopOneOff(app, id), CancellationToken.None);
-        }
+        string? service = null) => UseOneOffAsync(app, isExclusive, detaches: false,
+            (client, _) => client.RunAsync(command, service, console, cancel), cancel);
 
-        Task<InstanceResponse?> Ask(InstanceRequest request)
-            => AskAsync(placed!.Value.App, placed.Value.Member, request, AnswerMax);
-    }
+    public Task<(string Instance, ProcessExit? Exit)> DetachAsync(
+        string app, DetachedCommand command, bool isExclusive, CancellationToken cancel) => UseOneOffAsync(
+            app, isExclusive, detaches: true,
+            async (client, name) => (name, await client.DetachAsync(command, cancel)), cancel);
 
     public async Task<InstanceInfo> RestartAsync(DeployedApp app, string service)
     {
@@ -86,6 +72,33 @@ sealed class ProcessClient(AppScope scope, LocalApps apps, AppMembers members, A
         var instance = app.Plan!.Find(ticket.Instance.Id) ?? throw new Refusal(Refusal.Unavailable,
             $"the command did not start. {InstancePlacement.Problem(app.Plan, ticket.Instance.Generation)}");
         return instance is { Member: { } member, State: not InstanceState.Pending } ? (app, member) : null;
+    }
+
+    /// <param name="detaches">Whether the instance stays if its use succeeds.</param>
+    /// <param name="use">Also gets the instance's name.</param>
+    async Task<T> UseOneOffAsync<T>(
+        string app, bool isExclusive, bool detaches, Func<OneOffClient, string, Task<T>> use, CancellationToken cancel)
+    {
+        var ticket = ProcessCalls.Read<OneOffTicket>(
+            await scope.AskTableAsync(ProcessCalls.AddOneOff(app, isExclusive), cancel));
+        var (local, id, stays) = (apps.Of(app, ticket.Serial), ticket.Instance.Id, false);
+        (DeployedApp App, Bytes32 Member)? placed = null;
+        try
+        {
+            while (!await local.Changes.UntilAsync(() => (placed = FindPrepared(local, ticket)) is not null, Recheck))
+                cancel.ThrowIfCancellationRequested();
+            var result = await use(new(id, Ask), ticket.Instance.Name);
+            stays = detaches;
+            return result;
+        }
+        finally
+        {
+            if (!stays && (placed is null || await Ask(new(id, InstanceOperation.Leave)) is null))
+                await scope.AskTableAsync(ProcessCalls.StopOneOff(app, id), CancellationToken.None);
+        }
+
+        Task<InstanceResponse?> Ask(InstanceRequest request)
+            => AskAsync(placed!.Value.App, placed.Value.Member, request, AnswerMax);
     }
 
     async Task<InstanceInfo> DescribeAsync(DeployedApp app, AppInstance instance)

@@ -1,7 +1,21 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>All but the first and the last are for a one-off command.</summary>
-enum InstanceOperation { Measure, Begin, WriteInput, CloseInput, ReadOutput, ReadError, Leave, RestartService }
+/// <summary>All but a measurement and a restart are for a one-off command.</summary>
+enum InstanceOperation
+{
+    Measure,
+    Begin,
+    WriteInput,
+    CloseInput,
+    ReadOutput,
+    ReadError,
+    Leave,
+    RestartService,
+
+    /// <summary>Begins a command whose member takes the client's place. It is repeated until that has started.
+    /// </summary>
+    Detach,
+}
 
 /// <summary>A request from another member to an instance.</summary>
 sealed record InstanceRequest(long Id, InstanceOperation Operation)
@@ -21,6 +35,9 @@ sealed record InstanceRequest(long Id, InstanceOperation Operation)
     public RunOptions? Options { get; init; }
 
     public byte[]? Data { get; init; }
+
+    /// <summary>How long a detached command may run.</summary>
+    public TimeSpan? Timeout { get; init; }
 }
 
 sealed record InstanceResponse
@@ -28,7 +45,7 @@ sealed record InstanceResponse
     public byte[]? Data { get; init; }
 
     /// <summary>The input is buffered, but the command has not read it yet. Write nothing but empty data meanwhile.
-    /// </summary>
+    /// A detached command has not started yet.</summary>
     public bool IsFull { get; init; }
 
     public SandboxUsage? Usage { get; init; }

@@ -141,6 +141,9 @@ sealed record ProcessSpec(IReadOnlyList<string> Archives, IReadOnlyList<string> 
 
     public bool IsImage => MountPoint == ImageRoot;
 
+    /// <summary>Null unless it is a one-off command with a terminal.</summary>
+    public TerminalSize? Terminal => Console?.Options?.Terminal;
+
     public IEnumerable<ServiceMount> MountsWithArchives()
         => (Container?.Mounts ?? []).Where(mount => mount.Archive is not null);
 }
@@ -151,8 +154,8 @@ sealed record ProcessConsole(Stream Input, Stream Output, Stream Error)
     public RunOptions? Options { get; init; }
 }
 
-/// <summary>How a one-off command runs in a container.</summary>
-/// <param name="User">Replaces that of the container.</param>
+/// <summary>How a one-off command runs.</summary>
+/// <param name="User">Replaces that of its container.</param>
 /// <param name="Terminal">Null for pipes.</param>
 sealed record RunOptions(string? User = null, TerminalSize? Terminal = null);
 
