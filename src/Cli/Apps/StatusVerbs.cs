@@ -128,12 +128,8 @@ static class StatusVerbs
     static void PrintSchedules(CliContext context, Printer print, IReadOnlyList<AppScheduleView> schedules)
     {
         context.Print("");
-        print.Table(schedules, new("SCHEDULE", one => one.Schedule), new("STATE", one => one.State),
-            new("NEXT", one => one.Next), new("LAST", one => one.Ended), new("RUNS", one => $"{one.Runs}", Right: true),
-            new("FAILED", one => $"{one.Failures}", Right: true), new("SKIPPED", one => $"{one.Skips}", Right: true),
-            new("COMMAND", one => one.Service is null ? one.Command : $"{one.Service}: {one.Command}"));
-        foreach (var failed in schedules.Where(static one => one.Error is not null))
-            context.PrintWrapped($"the last run of `{failed.Command}` failed: {failed.Error}");
+        print.Table(schedules, ScheduleCommand.Columns);
+        ScheduleCommand.PrintErrors(context, schedules);
     }
 
     static void PrintTables(CliContext context, Printer print, AppDetailView detail)

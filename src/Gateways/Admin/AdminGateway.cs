@@ -43,7 +43,7 @@ sealed class AdminGateway
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppProcessEndpoints(context), new AppRunEndpoints(context), new AppDatabaseEndpoints(context),
             new AppPostgresEndpoints(context),
-            new AppBuildEndpoints(context), new AppVariableEndpoints(context),
+            new AppBuildEndpoints(context), new AppVariableEndpoints(context), new AppScheduleEndpoints(context),
             new AppJobEndpoints(context), new CommandJobEndpoints(context),
             new AppReceiptEndpoints(context), new StripeEndpoints(context),
             new AccountEndpoints(context), new BackupEndpoints(context), new AppForwardEndpoints(context),

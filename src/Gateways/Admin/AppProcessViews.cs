@@ -90,8 +90,9 @@ static class AppProcessViews
     {
         var trigger = command.Trigger;
         var state = command.DueSince is not null ? "waiting" : command.Instance is null ? "idle" : "running";
-        return new(trigger.Source, trigger.Command!, trigger.Service, state, InstantOf(command.Next),
-            InstantOf(command.EndedAt), command.Error, command.Runs, command.Failures, command.Skips);
+        return new(trigger.Source, trigger.Command ?? "", trigger.Service, state, InstantOf(command.Next),
+            InstantOf(command.EndedAt), command.Error, command.Runs, command.Failures, command.Skips)
+        { TimeZone = trigger.TimeZone, Path = trigger.Path };
     }
 
     static Instant? InstantOf(long? time) => time > 0 ? Instant.FromUnixMilliseconds(time.Value) : null;

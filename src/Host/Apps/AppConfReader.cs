@@ -247,6 +247,7 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             Command = section.TextOrNull("command")?.Trim(),
             Service = section.TextOrNull("service")?.Trim(),
             Timeout = section.DurationOrNull("timeout"),
+            TimeZone = section.TextOrNull("time-zone")?.Trim(),
         };
         Set(section, null, _app with { Triggers = [.. _app.Triggers, trigger] });
         if (kind == TriggerKind.Schedule)

@@ -46,14 +46,29 @@ sealed record AppInstanceView(
     string Name, int Version, string? Node, string State, Instant Since, int Restarts, long? MemoryBytes,
     double? ProcessorSeconds, string? Problem);
 
-/// <summary>A schedule that runs a command. The counters restart when it is changed.</summary>
+/// <summary>A schedule. Only the runs of a command are counted, and the counters restart when it is changed.</summary>
+/// <param name="Command">Empty if it sends an event instead.</param>
 /// <param name="State">idle, waiting (a run is due) or running.</param>
 /// <param name="Ended">When the last run ended.</param>
 /// <param name="Error">Why the last run failed.</param>
 /// <param name="Skips">The scheduled times at which the previous run had not ended.</param>
 sealed record AppScheduleView(
     string Schedule, string Command, string? Service, string State, Instant? Next, Instant? Ended, string? Error,
-    long Runs, long Failures, long Skips);
+    long Runs, long Failures, long Skips)
+{
+    /// <summary>Absent for UTC.</summary>
+    public string? TimeZone { get; init; }
+
+    /// <summary>Counts from 1, in the order of the app's triggers.</summary>
+    public int? Number { get; init; }
+
+    /// <summary>Where a process app receives the event, if there is no command.</summary>
+    public string? Path { get; init; }
+}
+
+/// <summary>The schedule that is to run now.</summary>
+/// <param name="Schedule">Its number, command, path or expression. It may be absent if the app has only one.</param>
+sealed record AppScheduleRequest(string? Schedule = null);
 
 /// <summary>What a deploy of a build would need.</summary>
 /// <param name="Missing">The SHA-256 of each archive that must be uploaded.</param>

@@ -188,5 +188,7 @@ sealed record AppInvocationView(
 [JsonSerializable(typeof(AppRunEvent))]
 [JsonSerializable(typeof(AppDetachRequest))]
 [JsonSerializable(typeof(AppCommandView))]
+[JsonSerializable(typeof(AppScheduleRequest))]
+[JsonSerializable(typeof(ItemList<AppScheduleView>))]
 [JsonSerializable(typeof(AppForwardView))]
 sealed partial class AppViewJson : JsonSerializerContext;

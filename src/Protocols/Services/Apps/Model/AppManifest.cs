@@ -153,6 +153,9 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
 
     /// <summary>How long the command may run; null for <see cref="ScheduledCommand.DefaultTimeout"/>.</summary>
     public TimeSpan? Timeout { get; init; }
+
+    /// <summary>For a schedule: a name of the tz database; null for UTC.</summary>
+    public string? TimeZone { get; init; }
 }
 
 /// <summary>The resources that one call may use.</summary>

@@ -1,5 +1,3 @@
-using QuilActors.Protocols.Services.Schedules;
-
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>Turns due schedules into one-off instances of a reconciled plan. A member starts the command only once the
@@ -9,6 +7,8 @@ sealed class CommandScheduler(ProcessPlan plan, PlanInputs inputs, Func<ProcessP
 {
     /// <summary>Leaves room for <c>quil app run</c>.</summary>
     const int RunningMax = ProcessRules.OneOffsMax / 2;
+
+    const long ZoneRetryMs = TimeSpan.MillisecondsPerMinute;
 
     static readonly long WaitMsMax = (long)ProcessRules.RolloutMax.TotalMilliseconds;
 
@@ -47,7 +47,8 @@ sealed class CommandScheduler(ProcessPlan plan, PlanInputs inputs, Func<ProcessP
         Failures = command.Failures + (error is null ? 0 : 1),
     };
 
-    long? NextOf(AppTrigger trigger, long anchor) => Timetable.Parse(trigger.Source, "UTC", anchor).After(inputs.Now);
+    long? NextOf(AppTrigger trigger, long anchor)
+        => ScheduleTriggers.TimetableOf(trigger.Source, trigger.TimeZone, anchor).After(inputs.Now);
 
     ScheduledCommand Observe(ScheduledCommand command) => command.Instance is not { } id ? command
         : _plan.Find(id) switch
@@ -62,7 +63,15 @@ sealed class CommandScheduler(ProcessPlan plan, PlanInputs inputs, Func<ProcessP
     {
         if (command.Next is not { } slot || slot > inputs.Now)
             return command;
-        command = command with { Next = NextOf(command.Trigger, slot) };
+        try
+        {
+            command = command with { Next = NextOf(command.Trigger, slot) };
+        }
+        catch (Refusal unknown)
+        {
+            // This leader's machine lacks the time zone, which must not stop the rest of the plan.
+            return command with { Next = inputs.Now + ZoneRetryMs, Error = unknown.Message };
+        }
         return command is { DueSince: null, Instance: null } ? command with { DueSince = inputs.Now }
             : command with { Skips = command.Skips + 1 };
     }

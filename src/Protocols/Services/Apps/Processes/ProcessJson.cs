@@ -18,6 +18,7 @@ namespace QuilActors.Protocols.Services.Apps;
 [JsonSerializable(typeof(InstanceResponse))]
 [JsonSerializable(typeof(DrainRequest))]
 [JsonSerializable(typeof(DrainState))]
+[JsonSerializable(typeof(ScheduleList))]
 sealed partial class ProcessJson : JsonSerializerContext;
 
 sealed class MemberKeyConverter : JsonConverter<Bytes32>

@@ -34,6 +34,7 @@ static class ProcessRules
     /// <summary>The setting that needs <see cref="ChainLevel.Defaults"/>; null if there is none.</summary>
     public static string? NewSettingOf(AppManifest manifest) => manifest.Process switch
     {
+        _ when manifest.Triggers.Any(static one => one.TimeZone is not null) => "a schedule's time-zone",
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
         { Instances: > 1, IsStateful: true } => "process.instances beside a service",

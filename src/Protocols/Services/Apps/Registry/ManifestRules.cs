@@ -281,9 +281,12 @@ static class ManifestRules
         }
     }
 
-    /// <summary>Schedule expressions are checked by <see cref="TriggerSetup"/>, which needs the time.</summary>
+    /// <summary>Schedule expressions are checked by <see cref="TriggerSetup"/>, which needs the time. So are their
+    /// zones, which a client's machine may lack.</summary>
     static void CheckTrigger(AppTrigger trigger, bool isProcess)
     {
+        Require(trigger is { TimeZone: null } or { Kind: TriggerKind.Schedule }, "a trigger's time-zone",
+            $"{trigger.TimeZone}", "set only for a schedule");
         if (trigger.Command is { } command)
         {
             Require(isProcess && trigger is { Kind: TriggerKind.Schedule, Path: null },

@@ -19,7 +19,7 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
     public static IEnumerable<AppTrigger> Active(AppManifest? manifest, TriggerKind kind)
         => manifest?.Triggers.Where(trigger => trigger.Kind == kind && !trigger.IsDisabled) ?? [];
 
-    static EventOrigin OriginOf(AppTrigger trigger, string source)
+    public static EventOrigin OriginOf(AppTrigger trigger, string source)
         => new(source, trigger.Qualifier, trigger.BatchSize) { Path = trigger.Path };
 
     void Apply()
@@ -31,8 +31,9 @@ sealed class TriggerSetup(TableTransaction tx, string app, long serial, AppManif
         SetTopics();
         SetBuckets();
         // A command is scheduled in the app's plan, since a message could be delivered twice.
-        ScheduleTriggers.Set(tx, app, serial, Active(next, TriggerKind.Schedule).Where(one => one.Command is null)
-            .Select(one => OriginOf(one, EventOrigin.Schedule) with { BatchSize = 1, Subject = one.Source }));
+        var schedules = Active(next, TriggerKind.Schedule).ToList();
+        schedules.ForEach(static one => ScheduleTriggers.TimetableOf(one.Source, one.TimeZone, 0));
+        ScheduleTriggers.Set(tx, app, serial, schedules.Where(one => one.Command is null));
         if (next is null)
             AppQueues.DeleteAll(tx, app, serial);
     }
