@@ -12,7 +12,7 @@ static class AdminTokenCommand
     {
         var name = new Argument<string>("name") { Description = "who or what will use it" };
         var scope = new Option<string>("--scope")
-        { Description = "read-only, deploy:APP[,APP...] or all", Required = true };
+        { Description = "read-only, deploy:APP[,APP...], app:APP[,APP...] or all", Required = true };
         var expires = new Option<string>("--expires")
         { Description = "how long it is valid", HelpName = "time", DefaultValueFactory = _ => "30d" };
         return Verb.Ask(context, "create", "Create a token and print it once", async (parsed, admin, print, cancel) =>

@@ -72,7 +72,9 @@ sealed class AdminTokenGuard(ServicesClient services, TimeProvider time)
         {
             throw new AdminException(403, AdminErrors.Denied,
                 $"the token '{token.Name}' has the scope {token.Scope}, which does not allow "
-                + $"{http.Request.Method} {http.Request.Path}", "use a token with the scope 'all'");
+                + $"{http.Request.Method} {http.Request.Path}",
+                right.AcceptsAppToken && AppRequests.Name(http) is [_, ..] app
+                    ? $"use a token with the scope 'app:{app}'" : "use a token with the scope 'all'");
         }
     }
 

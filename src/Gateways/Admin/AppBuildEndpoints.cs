@@ -49,6 +49,7 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     public static BuildRow BuildOf(HttpContext http) => new(AppRequests.Name(http), AdminCaller.Of(http).Name)
     {
         IsByAdmin = AdminCaller.Of(http).Token is null or { Scope: AdminToken.All },
+        IsByManager = AdminCaller.Of(http).Token?.IsManager == true ? true : null,
         IsFromForm = AdminGuard.IsBrowser(http) ? true : null,
         Flags = http.Repeated(AppBuildRoutes.Flag),
         Project = AppRequests.Project(http),
@@ -154,6 +155,12 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     async Task<AppUpdate> ChangeAccessAsync(HttpContext http, AppPlatform apps)
     {
         var change = await ReadPrivateAsync(AppBuildRoutes.ChangeAccess, http);
+        if (http.Deployer() is { OnlyApp: { } own } token)
+        {
+            var live = AppCalls.ReadApp(
+                await context.Services!.AskAsync(AppCalls.Get(AppRequests.Name(http)), http.RequestAborted)).Manifest;
+            DeployTokenRules.Check(own, live, change.ApplyTo(live), token.IsManager);
+        }
         await new FileGuard(context, http).CheckSwitchAsync(AppRequests.Name(http), change.ApplyTo);
         var update = await EditAsync(http, app => AppCalls.ChangeAccess(app, change));
         AuditedRequest.Of(http).Note($"public={(update.Manifest.Http.IsPublic ? "true" : "false")} "

@@ -130,7 +130,7 @@ sealed partial class AppDatabaseEndpoints(AdminContext context) : ICommandPalett
 
     AdminHandler Branch(AdminRoute<AppChangeView> route, ImageKind kind) => new AppChangeReplies(context).Handle(route,
         async (http, apps) => await apps.DatabaseTools.BranchAsync(await AppOfAsync(http, apps, kind),
-            http.PathValue(AppDatabaseRoutes.NewApp).ToLowerInvariant(), TargetOf(http), http.RequestAborted));
+            AppRequests.OtherName(http, AppDatabaseRoutes.NewApp), TargetOf(http), http.RequestAborted));
 
     AdminHandler Prune(AdminRoute<AppHistoryView> route, ImageKind kind) => route.Handle(context,
         async (http, apps) => await apps.DatabaseTools.PruneAsync(

@@ -38,10 +38,20 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppPageView> ListAsync(HttpContext http, AppPlatform apps)
     {
-        var page = AppCalls.ReadPage(await AskAsync(http, AppCalls.List(http.OptionalText(AppRoutes.Cursor))));
+        var page = AdminCaller.Of(http).Token?.App is { } own ? await ListOwnAsync(http, own)
+            : AppCalls.ReadPage(await AskAsync(http, AppCalls.List(http.OptionalText(AppRoutes.Cursor))));
         var members = page.Apps.Count == 0 ? [] : await apps.Client.StatusAsync(null, http.RequestAborted);
         var items = page.Apps.Select(one => AppViews.Of(one.App, one.Manifest, apps, members));
         return new AppPageView([.. items], page.Next);
+    }
+
+    /// <param name="names">Those of a token's scope.</param>
+    async Task<AppSummaryPage> ListOwnAsync(HttpContext http, string names)
+    {
+        var answers = await Task.WhenAll(names.Split(',').Distinct().Order(StringComparer.Ordinal)
+            .Select(name => AskAsync(http, AppCalls.Describe(name))));
+        return new([.. answers.Where(static one => one.Code != AppRows.NoSuchApp).Select(AppCalls.ReadDescription)
+            .Select(static one => new AppSummary(one.App, one.Manifest))], Next: null);
     }
 
     async Task<AppDetailView> ShowAsync(HttpContext http, AppPlatform apps)

@@ -32,7 +32,20 @@ static class AppRequests
 
     /// <summary>The root key, limited by <see cref="DeployTokenRules"/> if the caller has a deploy token.</summary>
     public static AccessKeyOwner Deployer(this HttpContext http)
-        => AccessKeyOwner.Deployer(AdminCaller.Of(http).Token?.App, AdminCaller.Of(http).Build);
+    {
+        var caller = AdminCaller.Of(http);
+        return AccessKeyOwner.Deployer(caller.Token?.App, caller.Build, caller.Token?.IsManager == true);
+    }
+
+    /// <summary>The name of a second app in the path. A token that is confined to apps must have it too.</summary>
+    public static string OtherName(HttpContext http, RouteParameter parameter)
+    {
+        var name = http.PathValue(parameter).ToLowerInvariant();
+        return AdminCaller.Of(http).Token is not { App: not null } token || token.Deploys(name) ? name
+            : throw new AdminException(403, AdminErrors.Denied,
+                $"the token '{token.Name}' has the scope {token.Scope}, which lacks {AppPaths.Quote(name)}",
+                "use a token whose scope names both apps");
+    }
 
     /// <summary>The values of <see cref="AppRoutes.Project"/>; null if there are none.</summary>
     public static IReadOnlyList<string>? Project(HttpContext http) => http.Repeated(AppRoutes.Project) switch

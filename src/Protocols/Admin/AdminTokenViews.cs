@@ -4,14 +4,14 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>An admin token that is valid on every member.</summary>
-/// <param name="Scope"><c>read-only</c>, <c>deploy:APP</c> or <c>all</c>.</param>
+/// <param name="Scope"><c>read-only</c>, <c>deploy:APP</c>, <c>app:APP</c> or <c>all</c>.</param>
 /// <param name="CreatedBy">The name of the caller that created it.</param>
 /// <param name="Token">The secret. Only the response that creates it has this field.</param>
 sealed record AdminTokenView(
     string Name, string Scope, Instant Created, Instant Expires, bool Expired, string CreatedBy, string? Token = null);
 
 /// <summary>Creates an admin token.</summary>
-/// <param name="Scope"><c>read-only</c>, <c>deploy:APP</c> or <c>all</c>.</param>
+/// <param name="Scope"><c>read-only</c>, <c>deploy:APP</c>, <c>app:APP</c> or <c>all</c>.</param>
 /// <param name="Seconds">How long it is valid, up to 3,650 days.</param>
 sealed record CreateAdminTokenRequest(string? Name, string? Scope, long? Seconds);
 

@@ -22,9 +22,15 @@ sealed record AdminRight
 
     /// <summary>Also the deploy token of the app in the path. If the path names none, the handler must check it.
     /// </summary>
-    public static readonly AdminRight Deploy = new() { AcceptsDeployToken = true };
+    public static readonly AdminRight Deploy = new() { AcceptsDeployToken = true, AcceptsAppToken = true };
 
-    public static readonly AdminRight ReadOrDeploy = Read with { AcceptsDeployToken = true };
+    public static readonly AdminRight ReadOrDeploy = Deploy with { IsRead = Read.IsRead };
+
+    /// <summary>Also a token with the scope <c>app:</c> for the app in the path. The route must not reach beyond that
+    /// app: the handler checks any other that it names.</summary>
+    public static readonly AdminRight Manage = new() { AcceptsAppToken = true };
+
+    public static readonly AdminRight ReadOrManage = Manage with { IsRead = Read.IsRead };
 
     /// <summary>As <see cref="Admin"/>, or an access key, whose policies then apply.</summary>
     public static readonly AdminRight AccessKey = new() { AcceptsAccessKey = true };
@@ -50,6 +56,8 @@ sealed record AdminRight
 
     public bool AcceptsDeployToken { get; private init; }
 
+    public bool AcceptsAppToken { get; private init; }
+
     /// <summary>Null if no request of the route is open to read-only tokens.</summary>
     public Func<PathValues, bool>? IsRead { get; private init; }
 
@@ -67,7 +75,8 @@ sealed record AdminRight
     {
         { Scope: AdminToken.All } => true,
         { Scope: AdminToken.ReadOnly } => IsRead?.Invoke(path) == true,
-        { App: not null } => AcceptsDeployToken && (path(AppRoutes.App) is "" || token.Deploys(path(AppRoutes.App))),
+        { App: not null } => (token.IsManager ? AcceptsAppToken : AcceptsDeployToken)
+            && (path(AppRoutes.App) is "" || token.Deploys(path(AppRoutes.App))),
         _ => false,
     };
 }

@@ -57,11 +57,11 @@ static class AppBuildRoutes
 
     public static readonly AdminRoute<BuildView> Approve = new(
         "POST apps/{app}/builds/{build}/approve", "Repeat a held build, and allow its gains", BuildViewJson.Default)
-    { Commands = "quil app approve", Parameters = [AppRoutes.App, Build] };
+    { Commands = "quil app approve", Parameters = [AppRoutes.App, Build], Right = AdminRight.Manage };
 
     public static readonly AdminRoute<SourceView> GetSource = new(
         "GET apps/{app}/source", "Get the settings of an app's builds and previews", BuildViewJson.Default)
-    { Commands = "quil app source", Parameters = [AppRoutes.App] };
+    { Commands = "quil app source", Parameters = [AppRoutes.App], Right = AdminRight.Manage };
 
     public static readonly AdminRoute<SourceChange, SourceView> ChangeSource = new(
         "POST apps/{app}/source", "Change the settings of an app's builds and previews", BuildViewJson.Default)
@@ -83,6 +83,7 @@ static class AppBuildRoutes
     {
         Commands = "quil app access",
         Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
         Remark = "It adds a version with the files of the live one, and runs no release command.",
     };
@@ -97,11 +98,21 @@ static class AppBuildRoutes
 
     public static readonly AdminRoute<PasswordView> NewPassword = new(
         "POST apps/{app}/password", "Put an app behind a new password", BuildViewJson.Default)
-    { Commands = "quil app password new", Parameters = [AppRoutes.App], IsLongRunning = true };
+    {
+        Commands = "quil app password new",
+        Parameters = [AppRoutes.App],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> RemovePassword = new(
         "DELETE apps/{app}/password", "Remove an app's password", AppViewJson.Default)
-    { Commands = "quil app password rm", Parameters = [AppRoutes.App], IsLongRunning = true };
+    {
+        Commands = "quil app password rm",
+        Parameters = [AppRoutes.App],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> Unseal = new(
         "POST apps/{app}/unseal", "Let a branch's next deploys reach beyond its data", AppViewJson.Default)

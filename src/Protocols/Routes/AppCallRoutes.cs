@@ -56,6 +56,7 @@ static class AppCallRoutes
     {
         Commands = "quil app invoke",
         Parameters = [AppRoutes.App, Path, Method],
+        Right = AdminRight.Manage,
         Accepts = ["application/octet-stream"],
         IsLongRunning = true,
         Remark = "Without these parameters the body is a JSON event, unless the app exports `fetch` but no "

@@ -36,6 +36,7 @@ static class AppDatabaseRoutes
     {
         Commands = "quil app db export",
         Parameters = [AppRoutes.App, At],
+        Right = AdminRight.Manage,
         Produces = [FileType],
         IsLongRunning = true,
         IsDataAccess = false,
@@ -43,29 +44,47 @@ static class AppDatabaseRoutes
 
     public static readonly AdminRoute<AppDatabaseChangeView> Import = new(
         "PUT apps/{app}/database/file", "Replace a database, and restart its app", AppDatabaseJson.Default)
-    { Commands = "quil app db import", Parameters = [AppRoutes.App], Accepts = [FileType], IsLongRunning = true };
+    {
+        Commands = "quil app db import",
+        Parameters = [AppRoutes.App],
+        Accepts = [FileType],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppDatabaseChangeView> Restore = new(
         "POST apps/{app}/database/restore", "Restart an app on its data of an earlier time", AppDatabaseJson.Default)
-    { Commands = "quil app db restore", Parameters = [AppRoutes.App, At.Required()], IsLongRunning = true };
+    {
+        Commands = "quil app db restore",
+        Parameters = [AppRoutes.App, At.Required()],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> Branch = new(
         "POST apps/{app}/database/branches/{name}", "Copy an app with its database", AppViewJson.Default)
     {
         Commands = "quil app db branch",
         Parameters = [AppRoutes.App, NewApp, At, AppRoutes.Detach],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
     public static readonly AdminRoute<AppHistoryView> Prune = new(
         "DELETE apps/{app}/database/history", "Delete a database's older history", AppDatabaseJson.Default)
-    { Commands = "quil app db prune", Parameters = [AppRoutes.App, Before], IsLongRunning = true };
+    {
+        Commands = "quil app db prune",
+        Parameters = [AppRoutes.App, Before],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly LinesRoute<SqlEvent> Sql = new(
         "POST apps/{app}/database/sql", "Run SQL on a database's primary", AppDatabaseJson.Default)
     {
         Commands = "quil app db shell",
         Parameters = [AppRoutes.App],
+        Right = AdminRight.Manage,
         Accepts = [RouteBody.Json<SqlRequest>() with { RequiredFields = ["sql"] }],
         IsLongRunning = true,
         Remark = "Each line is sent after the commits before it are replicated.",

@@ -100,17 +100,28 @@ static class AppProcessRoutes
 
     public static readonly AdminRoute<AppChangeView> DisableService = new(
         "POST apps/{app}/services/{service}/disable", "Begin to stop one service of a stack", AppViewJson.Default)
-    { Commands = "quil app disable", Parameters = [AppRoutes.App, Service], IsLongRunning = true };
+    {
+        Commands = "quil app disable",
+        Parameters = [AppRoutes.App, Service],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> EnableService = new(
         "POST apps/{app}/services/{service}/enable", "Begin to start a disabled service", AppViewJson.Default)
-    { Commands = "quil app enable", Parameters = [AppRoutes.App, Service], IsLongRunning = true };
+    {
+        Commands = "quil app enable",
+        Parameters = [AppRoutes.App, Service],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppScaleRequest, AppChangeView> Scale = new(
         "POST apps/{app}/scale", "Set the number of instances", AppViewJson.Default)
     {
         Commands = "quil app scale",
         Parameters = [AppRoutes.App, AppRoutes.DiscardFiles],
+        Right = AdminRight.Manage,
         RequiredFields = ["counts"],
         IsLongRunning = true,
         Remark = "The response does not wait for new instances to become ready.",
@@ -121,6 +132,7 @@ static class AppProcessRoutes
     {
         Commands = "quil app run",
         Parameters = [AppRoutes.App],
+        Right = AdminRight.Manage,
         Accepts = [RouteBody.Json<AppRunRequest>() with { RequiredFields = ["command"] }],
         Remark = "Closing the connection stops the command.",
     };
@@ -130,6 +142,7 @@ static class AppProcessRoutes
     {
         Commands = "quil app run",
         Parameters = [AppRoutes.App],
+        Right = AdminRight.Manage,
         RequestBytesMax = RequestBytesMax,
         RequiredFields = ["command"],
         IsLongRunning = true,
@@ -138,12 +151,13 @@ static class AppProcessRoutes
 
     public static readonly AdminRoute<AppCommandView> Stop = new(
         "DELETE apps/{app}/commands/{instance}", "Begin to stop a one-off command", AppViewJson.Default)
-    { Commands = "quil app stop", Parameters = [AppRoutes.App, Instance], Statuses = [202] };
+    { Commands = "quil app stop", Parameters = [AppRoutes.App, Instance], Statuses = [202], Right = AdminRight.Manage };
 
     public static readonly AdminRoute Forward = new("GET apps/{app}/tunnels/{target}", "Open a TCP tunnel to an app")
     {
         Commands = "quil app forward",
         Parameters = [AppRoutes.App, Target],
+        Right = AdminRight.Manage,
         Statuses = [101, 204],
         IsDataAccess = false,
         Remark = "A WebSocket with the subprotocol `quil-tcp`. Binary messages carry the bytes. An empty text message "
@@ -156,6 +170,7 @@ static class AppProcessRoutes
     {
         Commands = "quil app run",
         Parameters = [AppRoutes.App, RunId],
+        Right = AdminRight.Manage,
         Accepts = ["application/octet-stream"],
         Statuses = [204],
         IsLongRunning = true,

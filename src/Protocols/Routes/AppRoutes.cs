@@ -38,7 +38,7 @@ static class AppRoutes
     public static readonly RouteParameter Secret = new("name", "The secret's name.");
 
     public static readonly AdminRoute<AppPageView> List = new("GET apps", "List apps", AppViewJson.Default)
-    { Commands = "quil app ls", Parameters = [Cursor], Right = AdminRight.Read };
+    { Commands = "quil app ls", Parameters = [Cursor], Right = AdminRight.ReadOrManage };
 
     public static readonly RouteParameter Outbound = new(
         "outbound", "An origin, `*`, `none` or `default`. It overrides app.conf, also in later deploys.")
@@ -60,7 +60,12 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Delete = new(
         "DELETE apps/{app}", "Delete an app", AppViewJson.Default)
-    { Commands = "quil app rm", Parameters = [App, WithData, Purge, DiscardFiles], IsLongRunning = true };
+    {
+        Commands = "quil app rm",
+        Parameters = [App, WithData, Purge, DiscardFiles],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> Rollback = new(
         "POST apps/{app}/rollback", "Make another version live", AppViewJson.Default)
@@ -73,11 +78,16 @@ static class AppRoutes
 
     public static readonly AdminRoute<AppChangeView> Disable = new(
         "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
-    { Commands = "quil app disable", Parameters = [App, DiscardFiles], IsLongRunning = true };
+    {
+        Commands = "quil app disable",
+        Parameters = [App, DiscardFiles],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> Enable = new(
         "POST apps/{app}/enable", "Resume a disabled app", AppViewJson.Default)
-    { Commands = "quil app enable", Parameters = [App], IsLongRunning = true };
+    { Commands = "quil app enable", Parameters = [App], IsLongRunning = true, Right = AdminRight.Manage };
 
     public static readonly AdminRoute<AppChangeView> SetSecret = new(
         "PUT apps/{app}/secrets/{name}", "Set a secret", AppViewJson.Default)

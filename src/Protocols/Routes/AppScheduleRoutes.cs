@@ -14,6 +14,7 @@ static class AppScheduleRoutes
     {
         Commands = "quil app schedule run",
         Parameters = [AppRoutes.App],
+        Right = AdminRight.Manage,
         RequestBytesMax = 64 << 10,
         Statuses = [202],
         Remark = "The response does not wait for the run, which `runs` counts once it has ended.",

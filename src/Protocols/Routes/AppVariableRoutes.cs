@@ -19,13 +19,14 @@ static class AppVariableRoutes
     {
         Commands = "quil app secret set",
         Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
+        Right = AdminRight.Manage,
         RequestBytesMax = 512 << 10,
         IsLongRunning = true,
     };
 
     public static readonly AdminRoute<RevealedValue> Reveal = new(
         "POST apps/{app}/variables/{variable}/reveal", "Show a generated variable", VariableViewJson.Default)
-    { Commands = "quil app variables", Parameters = [AppRoutes.App, Variable] };
+    { Commands = "quil app variables", Parameters = [AppRoutes.App, Variable], Right = AdminRight.Manage };
 
     /// <summary>Only a build's own sandbox has this route, and it answers once.</summary>
     public static AdminRoute<BuildVariables> OfBuild { get; } = new(

@@ -30,6 +30,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume export",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.At, Path],
+        Right = AdminRight.Manage,
         Produces = [FileType],
         IsLongRunning = true,
         IsDataAccess = false,
@@ -40,6 +41,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume import",
         Parameters = [AppRoutes.App, Path],
+        Right = AdminRight.Manage,
         Accepts = [FileType],
         IsLongRunning = true,
     };
@@ -49,6 +51,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume restore",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.At.Required()],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
@@ -57,6 +60,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume rescue",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.At, SkipLost],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
@@ -65,6 +69,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume branch",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.NewApp, AppDatabaseRoutes.At, AppRoutes.Detach],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
@@ -73,6 +78,7 @@ static class AppVolumeRoutes
     {
         Commands = "quil app volume prune",
         Parameters = [AppRoutes.App, AppDatabaseRoutes.Before],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 }

@@ -80,7 +80,8 @@ static class OpenApiDocument
             + (route.Right.IsRead?.Invoke(_ => "") == true ? " Open to read-only tokens." : "")
             + (route.Right.NeedsNodeOperator
                 ? " Needs the node's socket or `admin.token`, unless `quil.admin.trust-network-tokens` is on." : "")
-            + (route.Right.AcceptsDeployToken ? " Open to the app's deploy tokens." : "")
+            + (route.Right.AcceptsDeployToken ? " Open to the app's deploy tokens."
+                : route.Right.AcceptsAppToken ? " Open to the scope `app:APP`." : "")
             + (route.Right.GuardedChange is null ? "" : " Responds with 403 unless `quil.admin.allow-write` is on.")
             + (route.Commands.Length > 0 ? $" Used by `{route.Commands}`." : "");
         var responses = new JsonObject();

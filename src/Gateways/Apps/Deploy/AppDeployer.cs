@@ -127,7 +127,7 @@ sealed class AppDeployer(
             Authorize(user, "lambda:UpdateFunctionCode", now.Manifest);
             var number = version ?? VersionRetention.RollbackTarget(now.App, now.Versions);
             var target = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(name, number), cancel));
-            DeployTokenRules.Check(user.OnlyApp, now.Manifest, target.Manifest);
+            DeployTokenRules.Check(user.OnlyApp, now.Manifest, target.Manifest, user.IsManager);
             await (review?.Invoke(target.Manifest) ?? Task.CompletedTask);
             var missing = await _buckets.CheckAsync(user, target.Manifest, cancel);
             // The secrets may have changed since this version ran.

@@ -50,6 +50,9 @@ sealed class AccessKeyOwner
     /// <summary>The app of an admin client's deploy token; null for every other signer.</summary>
     internal string? OnlyApp { get; private init; }
 
+    /// <summary>Whether that token has the scope <c>app:</c>.</summary>
+    internal bool IsManager { get; private init; }
+
     /// <summary>Null unless it is a build, which also has <see cref="OnlyApp"/>.</summary>
     internal BuildClaim? Build { get; private init; }
 
@@ -60,8 +63,8 @@ sealed class AccessKeyOwner
     public static AccessKeyOwner Root(string secret) => new(Principal.Root, secret);
 
     /// <summary>An admin client that changes apps.</summary>
-    internal static AccessKeyOwner Deployer(string? onlyApp, BuildClaim? build = null)
-        => new(Principal.Root, "") { OnlyApp = onlyApp, Build = build };
+    internal static AccessKeyOwner Deployer(string? onlyApp, BuildClaim? build = null, bool isManager = false)
+        => new(Principal.Root, "") { OnlyApp = onlyApp, Build = build, IsManager = isManager };
 
     /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
     /// load on the service table.</summary>
@@ -116,6 +119,7 @@ sealed class AccessKeyOwner
         AppVersion = AppVersion,
         IsOfHost = IsOfHost,
         OnlyApp = OnlyApp,
+        IsManager = IsManager,
         Build = Build,
         Requester = new Requester(Principal, account, context?.IssuedAt(Issued).OfApp(AppVersion)) { Clock = clock },
     };

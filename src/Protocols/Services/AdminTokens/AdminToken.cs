@@ -7,7 +7,8 @@ namespace QuilActors.Protocols.Services.AdminTokens;
 
 /// <summary>A credential for the admin API of every member. Times are milliseconds since 1970.</summary>
 /// <param name="Hash">Of the secret, which is stored nowhere.</param>
-/// <param name="Scope"><see cref="ReadOnly"/>, <see cref="All"/>, or <c>deploy:</c> and names of apps.</param>
+/// <param name="Scope"><see cref="ReadOnly"/>, <see cref="All"/>, or names of apps after <c>deploy:</c> or
+/// <c>app:</c>.</param>
 sealed record AdminToken(string Name, string Hash, string Scope, long Created, long Expires, string CreatedBy)
 {
     public const string ReadOnly = "read-only", All = "all";
@@ -15,8 +16,11 @@ sealed record AdminToken(string Name, string Hash, string Scope, long Created, l
     const string SecretPrefix = "quil_", MacPurpose = "admin token";
     const int RandomBytes = 24, MacBytes = 8;
 
-    /// <summary>Null unless it is a deploy token. Commas separate several apps.</summary>
-    public string? App => Scope.Split(':') is ["deploy", var app] ? app : null;
+    /// <summary>Null unless it is confined to apps, which it may then deploy. Commas separate several.</summary>
+    public string? App => Scope.Split(':') is ["deploy" or "app", var app] ? app : null;
+
+    /// <summary>Whether it may also do all else that stays within those apps.</summary>
+    public bool IsManager => Scope.Split(':') is ["app", _];
 
     public bool HasValidScope => Scope is ReadOnly or All || App?.Split(',').All(AppNames.IsValid) == true;
 

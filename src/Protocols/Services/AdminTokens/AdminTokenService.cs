@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Protocols.Services.AdminTokens;
 
@@ -35,7 +36,9 @@ sealed class AdminTokenService(TableTransaction tx, Input input)
         if (!char.IsAsciiLetterOrDigit(token.Name[0]))
             throw Input.Wrong("the first character of the name", "a letter or a digit");
         if (!token.HasValidScope)
-            throw Input.Wrong($"the scope '{token.Scope}'", "read-only, all, or deploy:APP,APP with names of apps");
+            throw Input.Wrong($"the scope '{token.Scope}'", "read-only, all, deploy:APP,APP or app:APP,APP");
+        if (token.IsManager)
+            tx.RequireLevel(ChainLevel.Defaults, "the scope app:APP");
         foreach (var expired in All().Where(one => one.Expires <= tx.Now).ToList())
             tx.Remove(Prefix + expired.Hash);
         if (All().Any(one => one.Name == token.Name))

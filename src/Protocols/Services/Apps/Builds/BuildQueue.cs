@@ -64,6 +64,9 @@ sealed class BuildQueue(TableTransaction tx)
         var old = BuildRows.Require(tx, request.App, request.Number);
         if (approves && old.State != BuildState.Held)
             throw new Refusal(AppCalls.Conflict, $"build {old.Number} of '{old.App}' does not wait for approval");
+        if (approves && request.IsByManager == true
+            && old.Gains?.Keys.Where(static one => !DeployTokenRules.StaysInApp(one)).ToList() is [_, ..] beyond)
+            throw new Refusal(Refusal.Denied, $"only the scope 'all' can approve {string.Join(", ", beyond)}");
         var compose = tx.Get<string>(BuildRows.ComposeKey(old));
         if (!HasSource(old))
             throw new Refusal(AppCalls.Conflict, $"the source of build {old.Number} is no longer kept; send it again");
@@ -73,6 +76,8 @@ sealed class BuildQueue(TableTransaction tx)
         return Add(new(old.App, request.Caller)
         {
             IsByAdmin = old.IsByAdmin && request.IsByAdmin,
+            IsByManager = old.IsByAdmin ? request.IsByManager
+                : request.IsByAdmin || request.IsByManager == true ? old.IsByManager : null,
             IsFromForm = old.IsFromForm,
             Flags = BuildFlags.Merge(flags, request.Flags),
             Archive = old.Archive,

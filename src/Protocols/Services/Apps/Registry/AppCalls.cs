@@ -51,6 +51,7 @@ static class AppCalls
             ["Options"] = RegistryJson.ToNode((options ?? new()) with { Build = user?.Build }),
             ["Lease"] = lease,
             ["OnlyApp"] = user?.OnlyApp,
+            ["IsManager"] = user?.IsManager == true ? true : null,
         }, user).Idempotent(lease is not null);
 
     /// <param name="version">Null for the one that the live version replaced.</param>

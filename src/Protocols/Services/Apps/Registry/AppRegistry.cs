@@ -107,8 +107,9 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             options.Mapping);
         ManifestRules.Check(manifest);
         var build = options.Build is { } claim ? BuildRights.Admit(tx, claim, manifest) : null;
+        var live = old is null ? null : AppRows.Manifest(tx, old);
         if (build is null)
-            DeployTokenRules.Check(input.Text("OnlyApp"), old is null ? null : AppRows.Manifest(tx, old), manifest);
+            DeployTokenRules.Check(input.Text("OnlyApp"), live, manifest, input.Flag("IsManager"));
         else
             manifest = BuildChoices.Vouch(tx, build, manifest);
         if (input.Text("OnlyApp") is null)

@@ -71,7 +71,8 @@ static class BuildRights
             var own = AppRows.Find(tx, build.App) is null ? null : gains.Select(PartOf).ToHashSet();
             gains = GainsOver(mark.Parent).Where(one => one != "outbound" && own?.Contains(PartOf(one)) != false);
         }
-        return gains.Distinct().Where(setting => !(build.IsByAdmin && IsOpenToAdmin(build, setting)));
+        return gains.Distinct().Where(setting => !(IsOpenToAdmin(build, setting)
+            && (build.IsByAdmin || (build.IsByManager == true && DeployTokenRules.StaysInApp(setting)))));
 
         IEnumerable<string> GainsOver(string name) => DeployTokenRules.Gains(
             AppRows.Find(tx, name) is { } app ? AppRows.Manifest(tx, app) : DeployTokenRules.Nothing(name), next);

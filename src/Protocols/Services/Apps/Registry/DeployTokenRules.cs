@@ -1,24 +1,35 @@
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>What the holder of a deploy token may make live: any code for its app, but no access beyond what the live
-/// version has. Every right of the app has therefore been granted by an administrator.</summary>
+/// version has. Every right of the app has therefore been granted by an administrator. The scope <c>app:</c> may also
+/// add what <see cref="StaysInApp"/>.</summary>
 static class DeployTokenRules
 {
     /// <param name="app">The token's apps, with commas; null for a caller without such a token.</param>
     /// <param name="live">Null if the app is new.</param>
+    /// <param name="isManager">Whether the token has the scope <c>app:</c>.</param>
     /// <exception cref="Refusal">The token does not allow it.</exception>
-    public static void Check(string? app, AppManifest? live, AppManifest next)
+    public static void Check(string? app, AppManifest? live, AppManifest next, bool isManager = false)
     {
         if (app is null)
             return;
         if (!app.Split(',').Contains(next.Name))
             throw new Refusal(Refusal.Denied, $"this token may deploy only the app '{app}', not '{next.Name}'");
-        if (Gains(live ?? Nothing(next.Name), next).ToList() is [_, ..] gains)
+        if (Gains(live ?? Nothing(next.Name), next).Where(one => !(isManager && StaysInApp(one))).ToList()
+            is [_, ..] gains)
         {
-            throw new Refusal(Refusal.Denied, "a deploy token cannot give an app more access, so deploy this version "
-                + $"with the scope 'all'; it adds or changes {string.Join(", ", gains)}");
+            var scope = gains.TrueForAll(StaysInApp) ? $"app:{next.Name}" : "all";
+            throw new Refusal(Refusal.Denied, $"{(isManager ? "this" : "a deploy")} token cannot give an app more "
+                + $"access, so deploy this version with the scope '{scope}'; "
+                + $"it adds or changes {string.Join(", ", gains)}");
         }
     }
+
+    /// <summary>Whether one of the <see cref="Gains(AppManifest, AppManifest)"/> reaches neither another app nor the
+    /// network's own services, names and ports.</summary>
+    public static bool StaysInApp(string setting) => setting.Split('.') is ["services" or "limits", _, ..]
+        || setting is "http.public" or "http.services" or "process" or "the image's USER" or "database" or "volume"
+            or "the web service";
 
     /// <summary>What a new app is compared with. It has nothing to expose, so it may be public.</summary>
     public static AppManifest Nothing(string app) => new() { Name = app, Http = new(true, [], []) };

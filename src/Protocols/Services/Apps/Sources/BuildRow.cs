@@ -33,6 +33,9 @@ sealed record BuildRow(string App, string Caller)
     /// <summary>Whether a caller with the scope <c>all</c> chose its source.</summary>
     public bool IsByAdmin { get; init; }
 
+    /// <summary>True if a caller with the scope <c>app:</c> did.</summary>
+    public bool? IsByManager { get; init; }
+
     /// <summary>True if a form of the dashboard has asked for it.</summary>
     public bool? IsFromForm { get; init; }
 
