@@ -15,7 +15,7 @@ static class AppCommand
         ChangeVerbs.Switch(context, "enable", AppRoutes.Enable, "Resume a disabled app"),
         ChangeVerbs.Remove(context), ChangeVerbs.Undelete(context),
         SecretCommand.Build(context), VariablesVerb.Build(context),
-        ScheduleCommand.Build(context), AccessVerbs.Access(context),
+        ChangeVerbs.Promote(context), ScheduleCommand.Build(context), AccessVerbs.Access(context),
         AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
         BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),
         SourceVerbs.Connect(context), SourceVerbs.Previews(context), AppActorCommand.Build(context),

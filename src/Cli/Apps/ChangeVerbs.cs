@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Apps;
 
-/// <summary><c>quil app rollback|disable|enable|rm|undelete</c>.</summary>
+/// <summary><c>quil app rollback|promote|disable|enable|rm|undelete</c>.</summary>
 static class ChangeVerbs
 {
     public static Command Rollback(CliContext context)
@@ -16,6 +16,25 @@ static class ChangeVerbs
                 var change = await admin.CallAsync(discard.Route(parsed, route).With(AppRoutes.Detach, true), cancel);
                 await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel);
             }, app, version, discard);
+    }
+
+    public static Command Promote(CliContext context)
+    {
+        var source = new AppArgument("from") { Description = "the app that has the tested version" };
+        var app = new AppArgument("to") { Description = "the app that gets it; its data, secrets and access stay" };
+        var version = new Argument<string?>("version")
+        { Description = "version number; by default the live one", Arity = ArgumentArity.ZeroOrOne };
+        var settings = new Option<bool>("--with-settings") { Description = "also take app.conf's vars and schedules" };
+        var discard = new DiscardOption();
+        return Verb.Ask(context, "promote", "Deploy one app's code to another, without a build",
+            async (parsed, admin, _, cancel) =>
+            {
+                var route = app.Route(parsed, AppRoutes.Promote).With(AppRoutes.Source, parsed.GetValue(source))
+                    .With(AppRoutes.SourceVersion, parsed.GetValue(version))
+                    .With(AppRoutes.WithSettings, parsed.GetValue(settings));
+                var change = await admin.CallAsync(discard.Route(parsed, route).With(AppRoutes.Detach, true), cancel);
+                await ChangeClient.ReportVersionAsync(context, parsed, admin, change, cancel, isDeploy: true);
+            }, source, app, version, settings, discard);
     }
 
     /// <param name="verb">disable or enable.</param>

@@ -151,7 +151,8 @@ static class StatusVerbs
         context.Print("");
         var live = detail.App.Formation?.State == "failed" ? 0 : detail.App.Version;
         print.Table(detail.Versions, new("VERSION", one => $"{one.Version}"), new("DEPLOYED", one => one.Deployed),
-            new("BY", one => one.Caller ?? one.User), new("LIVE", one => one.Version == live ? "yes" : ""),
+            new("BY", one => one.PromotedFrom is { } source ? $"promotion of {source}" : one.Caller ?? one.User),
+            new("LIVE", one => one.Version == live ? "yes" : ""),
             new("COMMIT", one => $"{one.Commit?[..7]} {one.Subject}".Trim()));
     }
 }

@@ -26,6 +26,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
                 return new() { Project = AppRequests.Project(http) };
             })),
         Change(AppRoutes.Rollback, RollbackAsync),
+        Change(AppRoutes.Promote, PromoteAsync),
         Change(AppRoutes.Disable, (http, _) => SetDisabledAsync(http, true)),
         Change(AppRoutes.Enable, (http, _) => SetDisabledAsync(http, false)),
         Change(
@@ -90,6 +91,11 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
         return apps.Deployer.RollbackAsync(http.Deployer(), AppRequests.Name(http), version, http.RequestAborted,
             next => new FileGuard(context, http).CheckSwitchAsync(next.Name, _ => next));
     }
+
+    Task<AppUpdate> PromoteAsync(HttpContext http, AppPlatform apps) => apps.Deployer.PromoteAsync(http.Deployer(),
+        (AppRequests.OtherName(http, AppRoutes.Source), (int?)http.OptionalNumber(AppRoutes.SourceVersion)),
+        AppRequests.Name(http), http.Flag(AppRoutes.WithSettings),
+        next => new FileGuard(context, http).CheckSwitchAsync(next.Name, _ => next), http.RequestAborted);
 
     async Task<AppUpdate> SetDisabledAsync(HttpContext http, bool isDisabled)
     {

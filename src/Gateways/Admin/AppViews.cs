@@ -44,6 +44,7 @@ static class AppViews
         Author = version.Origin?.Author,
         Subject = version.Origin?.Subject,
         CopyOf = version.CopyOf,
+        PromotedFrom = version.PromotedFrom,
     };
 
     static AppNodeView NodeOf(AppRow app, MemberApps member)

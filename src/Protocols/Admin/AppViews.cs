@@ -127,6 +127,9 @@ sealed record AppVersionView(int Version, Instant Deployed, string User)
 
     /// <summary>The version whose files it has, if only the app's access or database server was changed.</summary>
     public int? CopyOf { get; init; }
+
+    /// <summary>The app and the version from which it was promoted, as in `staging:7`.</summary>
+    public string? PromotedFrom { get; init; }
 }
 
 /// <summary>An app after a change, which is committed even if some nodes are pending.</summary>

@@ -76,6 +76,23 @@ static class AppRoutes
         Right = AdminRight.Deploy,
     };
 
+    public static readonly RouteParameter Source = new("source", "The app whose code is taken.");
+
+    public static readonly NumberParameter SourceVersion = new(
+        "sourceVersion", "Default: the live version of that app.", Min: 1, Max: int.MaxValue);
+
+    public static readonly FlagParameter WithSettings = new("withSettings", "Also takes its vars and schedules.");
+
+    public static readonly AdminRoute<AppChangeView> Promote = new(
+        "POST apps/{app}/promotions/{source}", "Deploy the code of another app, without a build", AppViewJson.Default)
+    {
+        Commands = "quil app promote",
+        Parameters = [App, Source, SourceVersion, WithSettings, Detach, DiscardFiles],
+        IsLongRunning = true,
+        Right = AdminRight.Deploy,
+        Remark = "A token that is confined to apps must have both.",
+    };
+
     public static readonly AdminRoute<AppChangeView> Disable = new(
         "POST apps/{app}/disable", "Stop serving an app and pause its triggers", AppViewJson.Default)
     {

@@ -64,6 +64,7 @@ static class ServiceDispatcher
             (ProcessCalls.Service, _) => new ProcessService(tx, input).Run(call.Action),
             (VariableCalls.Service, _) => VariableCalls.Run(tx, input, call.Action),
             (AppSchedules.Service, _) => AppSchedules.Run(tx, input, call.Action),
+            (Promotion.Service, _) => Promotion.Run(tx, input, call.Action),
             (BuildCalls.Service, _) => new BuildService(tx, input).Run(call.Action),
             (DrainCalls.Service, _) => new DrainService(tx, input).Run(call.Action),
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),

@@ -137,6 +137,25 @@ sealed class AppDeployer(
             return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
         });
 
+    /// <summary>Deploys the code of another app; see <see cref="PromotionRules"/>.</summary>
+    /// <param name="from">Without a version, the live one counts.</param>
+    /// <param name="review">May refuse the resulting manifest.</param>
+    public Task<AppUpdate> PromoteAsync(
+        AccessKeyOwner user, (string App, int? Version) from, string name, bool takesSettings,
+        Func<AppManifest, Task> review, CancellationToken cancel) => GuardAsync(async () =>
+        {
+            await services.RequireLevelAsync(ChainLevel.Defaults, "a promotion", cancel);
+            var source = AppCalls.ReadApp(await services.AskAsync(AppCalls.Get(from.App, from.Version), cancel));
+            var found = await services.AskAsync(AppCalls.Get(name), cancel);
+            var target = found.Code != AppRows.NoSuchApp ? AppCalls.ReadApp(found) : throw new Refusal(
+                found.Code, $"there is no app '{name}'; deploy it once, which gives it its own access and data");
+            var next = PromotionRules.Apply(source.Manifest, target.Manifest, takesSettings);
+            await review(next);
+            await CheckCodeAsync(new(next, await NextSecretsAsync(user, next, target, cancel)), null, cancel);
+            var answer = await services.AskAsync(Promotion.Promote(source, target, takesSettings, user), cancel);
+            return await FinishAsync(AppCalls.ReadUpdate(answer), [], cancel);
+        });
+
     public async Task<AppUpdate> RemoveAsync(
         AccessKeyOwner user, string name, bool withData, CancellationToken cancel, bool purges = false)
     {

@@ -137,7 +137,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             ? AppPools.Choose(tx, app.Name, options.Pool, tx.User == Call.Root && input.Text("OnlyApp") is null)
             : AppPools.Choose(tx, app.Name, BuildFlags.PoolIn(build.Flags), build.IsByAdmin);
         var notes = AppCopies.NotesOn(tx, app);
-        if (build is null)
+        if (build is null && options.PromotedFrom is null)
             notes = [.. notes, .. VariableList.Of(tx, app.Name).NotesOnLocalDeploy(manifest)];
         if (options.IsBranch)
             (app, manifest) = (app with { IsClosed = true }, manifest with { Outbound = [] });
@@ -154,6 +154,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             Previous = app.Version,
             Lease = lease,
             Commit = build?.Commit,
+            PromotedFrom = options.PromotedFrom,
             Project = (build is null ? options.Project : build.Project)
                 ?? (app.Version == 0 ? null : AppRows.Version(tx, app.Serial, app.Version).Project),
             Origin = build is null ? null : new(build.Caller, build.Branch, build.Author, build.Subject),

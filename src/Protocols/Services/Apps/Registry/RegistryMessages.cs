@@ -35,6 +35,9 @@ sealed record DeployOptions
     /// <summary>For a new app from a backup. Its release command is skipped.</summary>
     public RestoredSettings? Restored { get; init; }
 
+    /// <inheritdoc cref="AppVersionRow.PromotedFrom"/>
+    public string? PromotedFrom { get; init; }
+
     /// <summary>Null unless a member's build deploys it.</summary>
     public BuildClaim? Build { get; init; }
 }

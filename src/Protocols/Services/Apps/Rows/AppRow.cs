@@ -64,6 +64,10 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
     /// <see cref="PostgresChanges"/>.</summary>
     public int? CopyOf { get; init; }
 
+    /// <summary>The app and the version whose code it has, as in <c>staging:7</c>; null unless it was promoted.
+    /// </summary>
+    public string? PromotedFrom { get; init; }
+
     /// <summary>The number of the table at which its build read the app's variables; null for its own.</summary>
     public long? VariablesRead { get; init; }
 }
