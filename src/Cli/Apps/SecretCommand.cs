@@ -64,17 +64,19 @@ static class SecretCommand
     static async Task<IEnumerable<string>> NamesAsync(
         AdminClient admin, AppArgument app, ParseResult parsed, CancellationToken cancel)
     {
+        var variables = (await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel)).Items;
+        var plain = variables.Where(static one => one.Value is not null).Select(static one => one.Name);
         try
         {
-            return (await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel)).Secrets;
+            return (await admin.CallAsync(app.Route(parsed, AppRoutes.Get), cancel)).Secrets.Except(plain);
         }
         catch (CliException absent) when (absent.ExitCode == ExitCode.NotFound)
         {
-            var listed = (await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel)).Items
+            var listed = variables
                 .Where(static one => one is { ForApp: true, IsRemoved: null }).Select(static one => one.Name).ToList();
             if (listed is [])
                 throw;
-            return listed;
+            return listed.Except(plain);
         }
     }
 

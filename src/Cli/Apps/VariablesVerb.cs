@@ -9,10 +9,18 @@ static class VariablesVerb
     {
         var app = new AppArgument();
         var reveal = new Option<string?>("--reveal")
-        { Description = "print a generated one, such as SERVICE_PASSWORD_DB", HelpName = "name" };
-        return Verb.Ask(context, "variables", "List an app's variables, and what gets them",
+        { Description = "print a plain value, or a generated one such as SERVICE_PASSWORD_DB", HelpName = "name" };
+        var change = new VariableOptions();
+        return Verb.Ask(context, "variables", "List an app's variables, or set those that are no secrets",
             async (parsed, admin, print, cancel) =>
             {
+                if (change.AreGiven(parsed))
+                {
+                    if (parsed.GetValue(reveal) is not null)
+                        throw new CliException(ExitCode.Usage, "Usage", "--reveal cannot be combined with a change");
+                    await change.ApplyAsync(context, parsed, admin, parsed.GetValue(app)!, cancel);
+                    return;
+                }
                 if (parsed.GetValue(reveal) is { } name)
                 {
                     var shown = await admin.CallAsync(
@@ -26,6 +34,7 @@ static class VariablesVerb
                 var list = await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel);
                 print.List(list.Items, VariableViewJson.Default.VariableView,
                     new Column<VariableView>("VARIABLE", static one => one.Name),
+                    new Column<VariableView>("VALUE", static one => one.Value?.ReplaceLineEndings("\\n") ?? "(hidden)"),
                     new Column<VariableView>("REACHES", ReachOf), new Column<VariableView>("STATE", StateOf));
                 if (list.Items is [])
                     context.Say(parsed, $"no variable is stored under the name {parsed.GetValue(app)}");
@@ -35,7 +44,7 @@ static class VariablesVerb
                         ? $"`quil app builds repeat {parsed.GetValue(app)} {build}` makes the changes live"
                         : "the next deploy makes the changes live");
                 }
-            }, app, reveal);
+            }, [app, reveal, .. change.All]);
     }
 
     static string ReachOf(VariableView variable) => variable switch

@@ -1,5 +1,6 @@
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
@@ -15,8 +16,7 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
 
     public IReadOnlyList<AdminHandler> Handlers =>
     [
-        AppVariableRoutes.List.Handle(context, async (http, _)
-            => VariableCalls.Read<VariablesView>(await AskAsync(http, VariableCalls.Describe(AppRequests.Name(http))))),
+        AppVariableRoutes.List.Handle(context, (http, _) => ListAsync(http)),
         new AppChangeReplies(context).Handle(AppVariableRoutes.Change, ChangeAsync),
         AppVariableRoutes.Reveal.Handle(context, async (http, _) => VariableCalls.Read<RevealedValue>(await AskAsync(
             http, VariableCalls.Reveal(AppRequests.Name(http), http.PathValue(AppVariableRoutes.Variable))))),
@@ -40,6 +40,14 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
         return await ApplyAsync(http, apps, change, sparesBuildOnly: true);
     }
 
+    async Task<VariablesView> ListAsync(HttpContext http)
+    {
+        var list = VariableCalls.Read<VariablesView>(
+            await AskAsync(http, VariableCalls.Describe(AppRequests.Name(http))));
+        return AdminCaller.Of(http).Token?.Scope != AdminToken.ReadOnly ? list
+            : list with { Items = [.. list.Items.Select(static one => one with { Value = null })] };
+    }
+
     async Task<AppUpdate> ChangeAsync(HttpContext http, AppPlatform apps)
     {
         var change = await AppBuildEndpoints.ReadPrivateAsync(AppVariableRoutes.Change, http);
@@ -50,6 +58,9 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
             .ToDictionary(static one => one.Key, static one => one.Value.Value);
         foreach (var name in change.Remove?.OfType<string>() ?? [])
             secrets[name] = null;
+        // A leader of the previous level would store them as secrets.
+        if (change.Set?.Values.Any(static one => one?.IsPlain == true) == true)
+            await context.Services!.RequireLevelAsync(ChainLevel.Defaults, "a plain variable", http.RequestAborted);
         if (!change.IsDeferred && secrets.Count > 0)
             await new FileGuard(context, http).CheckRestartAsync(secrets);
         var update = await ApplyAsync(http, apps, change, sparesBuildOnly: false);

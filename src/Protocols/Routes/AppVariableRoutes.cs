@@ -10,7 +10,7 @@ static class AppVariableRoutes
     public static readonly RouteParameter Variable = new("variable", "The variable's name.");
 
     public static readonly AdminRoute<VariablesView> List = new(
-        "GET apps/{app}/variables", "List an app's variables, without their values", VariableViewJson.Default)
+        "GET apps/{app}/variables", "List an app's variables, without secret values", VariableViewJson.Default)
     { Commands = "quil app variables", Parameters = [AppRoutes.App], Right = AdminRight.ReadOrDeploy };
 
     public static readonly AdminRoute<VariableChange, AppChangeView> Change = new(
@@ -25,7 +25,7 @@ static class AppVariableRoutes
     };
 
     public static readonly AdminRoute<RevealedValue> Reveal = new(
-        "POST apps/{app}/variables/{variable}/reveal", "Show a generated variable", VariableViewJson.Default)
+        "POST apps/{app}/variables/{variable}/reveal", "Show a plain or generated value", VariableViewJson.Default)
     { Commands = "quil app variables", Parameters = [AppRoutes.App, Variable], Right = AdminRight.Manage };
 
     /// <summary>Only a build's own sandbox has this route, and it answers once.</summary>

@@ -21,7 +21,7 @@ sealed partial record BuildVariables(
     /// <summary>The longest come first. Short ones would occur in the output by chance.</summary>
     string[] Secrets => field ??=
     [
-        .. Listed.Concat(BuildOnly).Where(static one => SecretAssignment().IsMatch($"{one.Key}={one.Value}"))
+        .. Listed.Concat(BuildOnly).Where(static one => LooksSecret(one.Key, one.Value))
             .SelectMany(static one => one.Value.Split('\n')).Where(static part => part.Length >= 8)
             .OrderByDescending(static part => part.Length),
     ];
@@ -33,6 +33,8 @@ sealed partial record BuildVariables(
             static one => one.Value.IsForBuilds, static one => KeyValuePair.Create(one.Key, one.Value.Value!));
         return new(byReach[true].ToDictionary(), byReach[false].ToDictionary(), buildOnly);
     }
+
+    public static bool LooksSecret(string name, string value) => SecretAssignment().IsMatch($"{name}={value}");
 
     /// <summary>Hides the values that look secret in a line of a build's output.</summary>
     public string Mask(string line) => Secrets.Aggregate(

@@ -107,5 +107,8 @@ sealed record VariableList
 /// <param name="IsPending">Whether the running app still lacks this change.</param>
 sealed record ListedVariable(string? Value, bool IsForBuilds, long Changed, bool IsPending)
 {
+    /// <summary>True if it was set as no secret, so that its value is shown.</summary>
+    public bool? IsPlain { get; init; }
+
     public override string ToString() => $"a variable of change {Changed}";
 }

@@ -34,7 +34,7 @@ static class VariableCalls
             nameof(Describe) => VariableJson.Default.ToOutput(new VariableSurvey(tx, request.App).Describe()),
             nameof(Reveal) => VariableJson.Default.ToOutput(new RevealedValue(
                 new VariableSurvey(tx, request.App).Reveal(request.Name!) ?? throw new Refusal(AppSecrets.NoSuchSecret,
-                    $"'{request.App}' has no generated variable of that name, and no other value is shown"))),
+                    $"'{request.App}' has no plain or generated variable of that name; secrets are never shown"))),
             nameof(NextSecrets) => VariableJson.Default.ToOutput(NextSecretsOf(tx, request.App)),
             nameof(Change) => RegistryJson.ToNode(
                 new VariableEditor(tx, request.App).Apply(request.Change!, request.SparesBuildOnly)),
@@ -55,7 +55,7 @@ static class VariableCalls
 sealed record VariableRequest(
     string App, string? Name = null, VariableChange? Change = null, bool SparesBuildOnly = false);
 
-/// <summary>The value of a variable that the platform has generated.</summary>
+/// <summary>The value of a variable that is no secret, or that the platform has generated.</summary>
 sealed record RevealedValue(string Value);
 
 sealed record VariableValues(IReadOnlyDictionary<string, string> Values);

@@ -18,5 +18,9 @@ sealed record VariableChange
 /// absent, a new variable is withheld from them, and any other keeps its reach.</param>
 sealed record VariableSetting(string? Value = null, bool? ForBuilds = null)
 {
+    /// <summary>True if the value is no secret, and may be read back. It needs a value. Without this, a new value is
+    /// a secret, and the present one stays as it is.</summary>
+    public bool? IsPlain { get; init; }
+
     public override string ToString() => "a variable's setting";
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -51,8 +52,14 @@ sealed class VariableEditor(TableTransaction tx, string name)
         var isForBuilds = setting.ForBuilds ?? old?.IsForBuilds
             ?? (setting.Value is null && BuildOnly.ContainsKey(variable));
         var isSame = old?.Value == value && old.IsForBuilds == isForBuilds;
+        var isPlain = setting.IsPlain ?? (setting.Value is null && old?.IsPlain == true);
+        if (setting is { IsPlain: true, Value: null })
+            throw new Refusal(Refusal.Invalid, $"a stored secret is never shown, so give the value of {variable}");
+        if (isPlain)
+            tx.RequireLevel(ChainLevel.Defaults, "a plain variable");
         return new(value, isForBuilds, isSame ? old!.Changed : tx.NextNumber(),
-            IsPending: Secrets.GetValueOrDefault(variable) != value);
+            IsPending: Secrets.GetValueOrDefault(variable) != value)
+        { IsPlain = isPlain ? true : null };
     }
 
     string PresentValueOf(string variable, ListedVariable? old)
@@ -132,6 +139,8 @@ sealed class VariableEditor(TableTransaction tx, string name)
             throw new Refusal(Refusal.Invalid, "the builds of a preview take their variables from "
                 + $"`quil app previews {mark.Parent} on`, with --share or --env-file");
         }
+        if (changes.Values.Any(static one => one.IsPlain == true))
+            throw new Refusal(Refusal.Invalid, $"a preview has only secrets; use `quil app secret set {name} NAME`");
         var secrets = changes.Aggregate(
             Secrets, (all, one) => AppSecrets.With(all, Manifest, one.Key, one.Value.Value));
         return new ProcessRollouts(tx, _app.Serial).SetSecrets(secrets);

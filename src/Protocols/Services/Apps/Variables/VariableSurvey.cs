@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Tells, for each variable of an app, what gets it and whether it is in effect. It shows no value.</summary>
+/// <summary>Tells, for each variable of an app, what gets it and whether it is in effect. It shows no secret.</summary>
 sealed partial class VariableSurvey(TableTransaction tx, string name)
 {
     public const string Listed = "listed", BuildOnly = "build-only", AppOnly = "app-only", Separate = "separate";
@@ -35,9 +35,13 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             items.Exists(static one => one.NeedsBuild), RepeatableBuild());
     }
 
-    /// <summary>Only a value that the platform has chosen is shown, since nobody else could know it.</summary>
-    public string? Reveal(string variable) => Describe().Items.Any(one => (one.Name, one.Kind) == (variable, Generated))
-        ? GeneratedVariables.ValueOf(variable, _source.Seed, null) : null;
+    /// <summary>The only secrets that are shown are those that the platform has chosen, since nobody else could know
+    /// them.</summary>
+    public string? Reveal(string variable) => Describe().Items.FirstOrDefault(one => one.Name == variable) switch
+    {
+        { Kind: Generated } => GeneratedVariables.ValueOf(variable, _source.Seed, null),
+        var other => other?.Value,
+    };
 
     /// <summary>Says what a change has not reached yet, and how it gets there.</summary>
     public IEnumerable<string> NotesOn(IReadOnlyDictionary<string, ListedVariable> changes)
@@ -83,6 +87,8 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
         };
         return new(variable, kind, kind != BuildOnly, forBuilds is not null || (isListed && entry!.IsForBuilds))
         {
+            // A deploy token may have replaced it with a secret.
+            Value = entry is { IsPlain: true } && (entry.IsPending || entry.Value == secret) ? entry.Value : null,
             IsPending = entry?.IsPending == true,
             NeedsBuild = entry is not null && NeedsBuild(variable, entry),
             IsRemoved = kind == Listed && !isListed ? true : null,
@@ -146,7 +152,7 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
     int? RepeatableBuild() => LiveBuild is { } build && new BuildQueue(tx).CanRepeat(build) ? build.Number : null;
 }
 
-/// <summary>An app's variables, without their values.</summary>
+/// <summary>An app's variables, without the values of secrets.</summary>
 /// <param name="NeedsBuild">Whether the live version was built before a change that affects its build.</param>
 /// <param name="Build">The build of the live version, if its source is kept so that it can be repeated.</param>
 sealed record VariablesView(IReadOnlyList<VariableView> Items, bool NeedsBuild, int? Build);
@@ -158,6 +164,9 @@ sealed record VariablesView(IReadOnlyList<VariableView> Items, bool NeedsBuild, 
 /// <param name="ForBuilds">Whether the steps of a build get it.</param>
 sealed record VariableView(string Name, string Kind, bool ForApp, bool ForBuilds)
 {
+    /// <summary>Absent for a secret, and for a read-only token.</summary>
+    public string? Value { get; init; }
+
     /// <summary>Whether the running app gets its last change only with the next deploy.</summary>
     public bool IsPending { get; init; }
 
