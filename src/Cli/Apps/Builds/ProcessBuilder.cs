@@ -293,6 +293,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
     AppProcess WithCommands(Toolchain[] toolchains, bool hasDatabase)
     {
         var process = ProcessOf(project);
+        if (project is { Build: null, Flags.SkipsBuild: false } && toolchains.Any(static one => one is JavaToolchain))
+            process = process with { IsJava = true };
         if (!process.HasWeb)
             say("the app has only workers, so it answers no requests");
         if (project.Recipe.Kind?.Web is { } inferred)

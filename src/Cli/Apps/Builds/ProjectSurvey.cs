@@ -37,12 +37,12 @@ sealed partial class ProjectSurvey(SourceFolder source, DeployFlags flags)
         + "|pgadmin4|phpmyadmin|mongo-express)([:@}]|$)")]
     private static partial Regex ToolImage();
 
-    /// <summary>Whether a Compose file only gives developers the databases for the app beside it. Beside a language
-    /// without build steps, their usual tools must not be taken for the app either.</summary>
+    /// <summary>Whether a Compose file only gives developers the databases for the app beside it. Beside Java, or a
+    /// language without build steps, their usual tools must not be taken for the app either.</summary>
     public static bool HasOnlyDatabases(string composeFile, DeployFlags flags)
     {
         var folder = new SourceFolder(Path.GetDirectoryName(composeFile)!);
-        var isOther = OtherLanguages.In(folder) is not null;
+        var isOther = OtherLanguages.In(folder) is not null || new JavaToolchain(folder).Matches;
         return ImagesIn(composeFile) is [_, ..] images
             && images.TrueForAll(one => DatabaseImage().IsMatch(one) || (isOther && ToolImage().IsMatch(one)))
             && (isOther || new ProjectSurvey(folder, flags).Infer() is { IsSite: false });

@@ -49,7 +49,7 @@ abstract class Toolchain
     public static Toolchain[] All(SourceFolder source) =>
     [
         new NodeToolchain(source), new DotnetToolchain(source), new GoToolchain(source), new PythonToolchain(source),
-        new RubyToolchain(source), new PhpToolchain(source),
+        new RubyToolchain(source), new PhpToolchain(source), new JavaToolchain(source),
     ];
 
     /// <summary>The version in the file of asdf and mise.</summary>

@@ -24,6 +24,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
 
     bool MayChoose => flags is { Method: BuildMethod.Auto, SkipsBuild: false };
 
+    bool IsJava => new JavaToolchain(_source).Matches;
+
     string? Dockerfile => ImageSource.DockerfileIn(_source.Root);
 
     /// <summary>A Dockerfile would leave out the Procfile's other commands.</summary>
@@ -61,7 +63,9 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
             return FromDockerfile(file);
         if (survey.FindOnlyApp(flags.Name ?? "NAME", IsOnMember) is { } app)
             return FromWorkspace(app);
-        if (survey.Infer() is { } recipe)
+        var nested = flags.Method == BuildMethod.Auto && survey.NestedDockerfiles() is [var only]
+            && survey.NestedProjects() is [_] ? only : null;
+        if ((nested is null || !IsJava) && survey.Infer() is { } recipe)
         {
             if (isInVain)
                 Remark("the start script is not used, because it would not serve the built app");
@@ -69,9 +73,8 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         }
         if (isInVain)
             return FromOwnApp(survey);
-        if (flags.Method == BuildMethod.Auto && survey.NestedDockerfiles() is [var only]
-            && survey.NestedProjects() is [_])
-            return FromDockerfile(only);
+        if (nested is not null)
+            return FromDockerfile(nested);
         if (OtherLanguages.In(_source) is { } language)
             throw CannotBuild(language);
         if (!Toolchain.All(_source).Any(static one => one.Matches) && survey.NestedProjects() is [var first, ..] all)
@@ -141,6 +144,9 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
         if (plain.Build is null && !flags.SkipsBuild && OtherLanguages.In(_source) is { } language
             && OtherLanguages.NeedsBuild(_source, plain.Manifest.Process!.Web ?? ""))
             return MayChoose && PrefersDockerfile ? FromDockerfile(Dockerfile!) : throw CannotBuild(language);
+        if (plain.Build is null && MayChoose && PrefersDockerfile && IsJava
+            && OtherLanguages.NeedsBuild(_source, plain.Manifest.Process!.Web ?? ""))
+            return FromDockerfile(Dockerfile!);
         if (MayChoose && !LacksBaseImage && flags.Context is null && PrefersDockerfile
             && DockerfileStatements.Advantage(plain) is { } advantage && Array.Exists(ImageTools, _tools.Has))
         {
@@ -206,6 +212,11 @@ sealed class BuildChooser(string path, DeployFlags flags, Func<string, string?> 
             && unmet is [(_, [var major, ..])] && node.Tag != $"{major}";
         if (prefersImage)
             cause = $", because {DescribeUnmet(unmet[0])}";
+        // No node reports its JVM, so only an image is sure to have the right one.
+        if (cause is null && MayChoose && project.Build is null && toolchains.Exists(static one => one is JavaToolchain)
+            && toolchains.TrueForAll(static one => one is JavaToolchain or NodeToolchain)
+            && (IsOnMember || Array.Exists(ImageTools, _tools.Has)))
+            (cause, prefersImage) = ("", missing is []);
         if (cause is not null || flags.Method == BuildMethod.Official)
             project = project with { Recipe = recipe with { UsesImage = true } };
         if (Dockerfile is { } unused && flags.Method == BuildMethod.Auto)

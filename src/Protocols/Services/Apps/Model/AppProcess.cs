@@ -42,6 +42,9 @@ sealed record AppProcess
     /// <summary>Variables that the build chose. They override the node's, and vars and secrets override them.</summary>
     public IReadOnlyDictionary<string, string> Defaults { get => field ?? new Dictionary<string, string>(); init; }
 
+    /// <summary>True if the steps for Java have built it. It then gets the <see cref="JavaVariables"/>.</summary>
+    public bool? IsJava { get; init; }
+
     /// <summary>A path that returns 2xx while an instance is healthy; null to check only its port.</summary>
     public string? Health { get; init; }
 

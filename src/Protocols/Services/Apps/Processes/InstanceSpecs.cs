@@ -104,6 +104,8 @@ static class InstanceSpecs
         Add(exports);
         Add(app.Manifest.Vars);
         Add(app.Secrets);
+        if (process.IsJava == true)
+            JavaVariables.AddTo(variables, app.Manifest.Limits.MemoryBytes);
         variables["PORT"] = $"{process.Port}";
         return variables;
 

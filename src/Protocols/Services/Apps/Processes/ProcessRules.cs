@@ -35,6 +35,7 @@ static class ProcessRules
     public static string? NewSettingOf(AppManifest manifest) => manifest.Process switch
     {
         _ when manifest.Triggers.Any(static one => one.TimeZone is not null) => "a schedule's time-zone",
+        { IsJava: true } => "a Java build",
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
         { Instances: > 1, IsStateful: true } => "process.instances beside a service",

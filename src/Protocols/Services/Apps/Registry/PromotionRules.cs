@@ -90,6 +90,7 @@ static class PromotionRules
             Runtimes = source.Runtimes,
             Platform = source.Platform,
             Defaults = source.Defaults,
+            IsJava = source.IsJava,
             Health = source.Health,
             MustAnswer = source.MustAnswer,
             StopTime = source.StopTime,
