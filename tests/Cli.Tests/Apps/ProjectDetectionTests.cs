@@ -298,6 +298,36 @@ public sealed class ProjectDetectionTests : ProjectFolderTest
         Assert.Equal((types, "postgres"), (string.Join(' ', process.Types()), process.Stack!.Services[0].Name));
     }
 
+    [Theory]
+    [InlineData("java -Dserver.port=$PORT -jar app.jar in maven:3-eclipse-temurin-17", "build.gradle",
+        "pom.xml|org.springframework.boot <!-- <java.version>11< --> <java.version>17</java.version>",
+        """compose.yaml|{"services": {"db": {"image": "mysql"}, "ui": {"image": "adminer", "ports": [80]}}}""")]
+    [InlineData("java -jar app.jar in maven:3-eclipse-temurin-8", "pom.xml|<source>1.8</source>")]
+    [InlineData("java -jar app.jar in maven:3-eclipse-temurin-25", "pom.xml|<maven.compiler.release>22<")]
+    [InlineData("java -jar app.jar in maven:3-eclipse-temurin-21", "pom.xml|<release>17<",
+        ".java-version|temurin-21.0.2")]
+    [InlineData("java -Dquarkus.http.port=$PORT -jar app.jar in gradle:jdk23",
+        "build.gradle.kts|id(\"io.quarkus\") JavaLanguageVersion.of(23)")]
+    [InlineData("./start-app in gradle:jdk21", "settings.gradle.kts",
+        "app/build.gradle.kts|plugins {\n  application\n}",
+        "gradle/wrapper/gradle-wrapper.properties|distributionUrl=gradle-8.14.3-bin.zip")]
+    [InlineData("sh run.sh in gradle:jdk11", "build.gradle", "Procfile|web: sh run.sh",
+        "system.properties|java.runtime.version=11")]
+    [InlineData("npm start", Server, "build.gradle")]
+    [InlineData("Dockerfile", "pom.xml", "Dockerfile")]
+    [InlineData("Dockerfile", "pom.xml", "docker/Dockerfile")]
+    [InlineData("Dockerfile", "pom.xml", "Dockerfile", "Procfile|web: java -jar target/shop.jar")]
+    public void Java_is_built_in_the_image_of_its_tool_and_release(string result, params string[] files)
+        => Assert.Equal(result, Describe(Plan(files)));
+
+    [Fact]
+    public void Java_runs_in_an_image_without_its_build_tools()
+    {
+        var project = Plan(["pom.xml|<release>21<", "settings.xml"]).Project;
+        Assert.Matches("(?s)mvn .* -s settings.xml package.*rm -rf .gradle settings.xml.*FROM .*eclipse-temurin:21-jre",
+            OfficialImage.Dockerfile(project, ProcessBuilder.Required(project), []));
+    }
+
     static string? Describe(DeployPlan plan) => plan.Image is ImageSource.Build ? "Dockerfile"
         : (plan.Project.Recipe.IsSite ? "site" : plan.Project.Manifest.Process!.Web)
             + (plan.Project.Recipe.UsesImage ? $" in {ProcessBuilder.Required(plan.Project)[0].Image}" : "");

@@ -184,10 +184,10 @@ public sealed class StatementTests : ProjectFolderTest
     }
 
     [Theory]
-    [InlineData("Java (pom.xml)", "pom.xml", "compose.yaml|services:\n  db:\n    image: postgres:17")]
-    [InlineData("Java (pom.xml)", "pom.xml",
+    [InlineData("Scala (build.sbt)", "build.sbt", "compose.yaml|services:\n  db:\n    image: postgres:17")]
+    [InlineData("Scala (build.sbt)", "build.sbt",
         """compose.yaml|{"services": {"db": {"image": "mysql"}, "ui": {"image": "adminer", "ports": [80]}}}""")]
-    [InlineData("Java (build.gradle)", "build.gradle", "Procfile|web: java -jar build/libs/shop.jar")]
+    [InlineData("Clojure (project.clj)", "project.clj", "Procfile|web: java -jar target/shop.jar")]
     [InlineData("Rust (Cargo.toml)", "Cargo.toml", "web/package.json")]
     [InlineData("Elixir (mix.exs)", "mix.exs")]
     public void A_language_without_build_steps_is_named(string language, params string[] files)

@@ -97,6 +97,20 @@ public sealed class AdminTokenTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_scope_app_manages_its_apps_and_reaches_nothing_beyond_them()
+    {
+        Assert.Equal([AdminTokenRoutes.GetCaller, AppRoutes.List, AppRoutes.Deploy, AppProcessRoutes.Check,
+            AppProcessRoutes.Deploy], await OpenToAsync("app:other"));
+        await RevokeAsync();
+        var own = await OpenToAsync("app:1");
+        Assert.Empty(((AdminRoute[])[AppProcessRoutes.Run, AppProcessRoutes.Forward, AppProcessRoutes.Scale,
+            AppVariableRoutes.Change, AppVolumeRoutes.Export, AppRoutes.Delete, AppRoutes.Rollback]).Except(own));
+        Assert.Empty(own.Intersect([AppProcessRoutes.Move, AppBuildRoutes.AddDomain, AppBuildRoutes.ChangeSource,
+            AppBuildRoutes.Unseal, AppJobRoutes.Start]));
+        Assert.DoesNotContain(own, route => route.Path.Contains("link") && route.Method != "GET");
+    }
+
+    [Fact]
     public async Task A_token_ends_at_its_expiry_even_while_cached_and_frees_its_name()
     {
         using var client = ClientWith(await CreateAsync("all"));

@@ -19,7 +19,7 @@ sealed class RuncFactAttribute : FactAttribute
 /// <summary>The machine's BusyBox, and a user <c>web</c> with a private folder.</summary>
 static class TestImage
 {
-    const string Applets = "find mv rm sort "
+    const string Applets = "find mv rm setsid sort stty "
         + "sh cat chown grep hostname id ln ls mkdir nc sleep stat start-stop-daemon touch unshare wget httpd";
 
     public static Task<TestArchive> BusyBox => field ??= BuildAsync();

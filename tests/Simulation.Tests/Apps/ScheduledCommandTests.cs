@@ -1,3 +1,4 @@
+using QuilActors.Actors.Apps;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Simulation.Tests.Apps;
@@ -41,6 +42,29 @@ public sealed class ScheduledCommandTests : ProcessTest
 
         Assert.Equal("serve 1", Running);
         Assert.Matches("restarted", Assert.Single(Live.Plan!.Commands!).Error);
+    }
+
+    [Fact]
+    public void A_detached_command_outlasts_the_node_that_started_it_but_not_its_time_limit()
+    {
+        // The command runs on the primary.
+        RollOut(Deploy(Web with { HasDatabase = true }));
+        Via = (Find("serve").Node.Index + 1) % World.Nodes.Count;
+        var (processes, starter) = (Runtime.Processes, World.Nodes[Via]);
+        var command = new DetachedCommand(AppProcess.Shell("work"), TimeSpan.FromSeconds(100));
+
+        Assert.Equal(("run.1", null), Net.Await(() => processes.DetachAsync(App, command, false, default)));
+        World.After(TimeSpan.Zero, () => starter.Crash(TestKit.Sim.CrashMode.KeepJournal));
+        World.After(TimeSpan.FromSeconds(1), starter.Start);
+        Net.Run(80);
+        Assert.Equal("serve 1, work 1", Running);
+        Net.Run(40);
+
+        Assert.Equal("serve 1", Running);
+        Assert.DoesNotContain(Live.Plan!.Instances, one => one.IsOneOff);
+        var members = Runtime.Members;
+        Assert.Contains(Net.Await(() => members.ReadLogsAsync(new(App))).Lines,
+            line => line.Text.EndsWith("it reached its time limit of 100 s", StringComparison.Ordinal));
     }
 
     void Schedule(params string[] commands) => RollOut(AppCalls.Deploy(new()

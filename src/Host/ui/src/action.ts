@@ -44,7 +44,7 @@ export interface Action {
   /** Whether the form stays above its result. */
   staysOpen?: boolean;
   /** It is hidden from sessions without this right; the default is "all". */
-  needs?: "deploy" | "read";
+  needs?: "deploy" | "manage" | "read";
   /** The confirmation text of a destructive action, which says what is lost or exposed. */
   warning?: string;
   /** The confirmation text of an action that can be undone. */

@@ -156,11 +156,12 @@ export const session: Session = { csrf: "", allowWrite: false, hasCluster: false
  * which only this origin can read. */
 const sessionKey = "quil-session";
 
-/** The apps of a session that a deploy token has opened. */
+/** The apps of a session whose token is confined to some. */
 export const onlyApps = () => session.scope?.split(":").at(1)?.split(",");
 
-export function may(right: "read" | "deploy" | "all"): boolean {
-  return (session.scope ?? "all") === "all" || right === (onlyApps() ? "deploy" : "read");
+export function may(right: "read" | "deploy" | "manage" | "all"): boolean {
+  return (session.scope ?? "all") === "all" || right === (onlyApps() ? "deploy" : "read")
+    || (right === "manage" && session.scope!.startsWith("app:"));
 }
 
 export async function signIn(token: string): Promise<void> {

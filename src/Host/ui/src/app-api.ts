@@ -26,7 +26,7 @@ export interface AppPortNode {
 export interface AppPort { port: number; target: string; nodes: AppPortNode[] }
 export interface AppSchedule {
   schedule: string; command: string; service?: string; state: string; next?: string; ended?: string; error?: string;
-  runs: number; failures: number; skips: number;
+  runs: number; failures: number; skips: number; timeZone?: string;
 }
 export interface AppDatabase {
   state: string; primary?: string; bytes: number; limitBytes: number; position: number; changed: string;
@@ -45,7 +45,7 @@ export interface AppSettings {
 }
 export interface AppVersion {
   version: number; deployed: string; user: string; caller?: string; commit?: string; branch?: string; author?: string;
-  subject?: string; copyOf?: number;
+  subject?: string; copyOf?: number; promotedFrom?: string;
 }
 export interface Build {
   app: string; number: number; state: string; caller: string; commit?: string; branch?: string; author?: string;

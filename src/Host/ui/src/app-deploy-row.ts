@@ -27,7 +27,8 @@ export function deployRow(deploy: Deploy, detail?: AppDetail, isLinked = true): 
   const facts = [
     commit && el("code", { title: commit }, commit.slice(0, 7)), branch, author,
     build && `build ${build.number}`, version && `version ${version.version}`,
-    version?.copyOf ? `version ${version.copyOf} with other settings` : `started by ${caller ?? version?.user}`,
+    version?.copyOf ? `version ${version.copyOf} with other settings`
+      : version?.promotedFrom ? `promoted from ${version.promotedFrom}` : `started by ${caller ?? version?.user}`,
   ];
   const log = build && isLinked && may("deploy")
     && el("a", { class: "button", href: pathOfBuild(build), "aria-label": `Log: ${nameOf(deploy)}` }, "Log");
@@ -54,7 +55,17 @@ function nameOf({ build, version }: Deploy): string {
 function actsOf(deploy: Deploy, detail?: AppDetail): Action[] {
   const { build, version, state } = deploy;
   const canActivate = version && version.version !== detail!.app.version && state !== "deploying";
-  return [...build ? buildActs(build) : [], ...canActivate ? [rollback(deploy, detail!)] : []];
+  return [...build ? buildActs(build) : [], ...canActivate ? [rollback(deploy, detail!)] : [],
+    ...version && state === "live" ? [promotion(detail!.app.name, version.version)] : []];
+}
+
+function promotion(source: string, version: number): Action {
+  return {
+    name: "Promote", title: `Promote version ${version}`, needs: "deploy", done: "The other app runs this code.",
+    help: "The other app gets this code without a build. It keeps its data, variables and access.",
+    fields: { "To the app": { example: "production", isRequired: true } },
+    run: app => post(`apps/${encodeURIComponent(app.trim())}/promotions/${source}?sourceVersion=${version}`),
+  };
 }
 
 function rollback(deploy: Deploy, detail: AppDetail): Action {
@@ -82,7 +93,8 @@ function buildActs(build: Build): Action[] {
   if (build.state === "held") {
     const gains = Object.entries(build.gains ?? {}).map(([name, value]) => value ? `${name} (${value})` : name);
     const warning = `The app gets ${gains.join("; ")}.`;
-    return [{ name: "Approve", title: `Approve build ${build.number}`, warning, run: () => start("approve") }, cancel];
+    const title = `Approve build ${build.number}`;
+    return [{ name: "Approve", title, needs: "manage", warning, run: () => start("approve") }, cancel];
   }
   if (build.state === "planned")
     return [{ name: "Deploy this plan", needs: "deploy", run: () => start("repeat") }];

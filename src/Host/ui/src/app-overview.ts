@@ -7,7 +7,7 @@ import { lastDeploy } from "./app-history";
 import { jobsOf } from "./app-jobs";
 import { instancesOf, within } from "./app-processes";
 import { pushSteps } from "./app-source";
-import { ports, schedules, servicesOf } from "./app-stacks";
+import { ports, schedulesOf, servicesOf } from "./app-stacks";
 import { AppState, TabProps } from "./app-state";
 import { AppUsage } from "./app-usage";
 import { all, card, Child, el, note, placeholder, Row, stats, table, View, withCode } from "./dom";
@@ -28,7 +28,7 @@ export function OverviewTab({ name, state }: TabProps): View {
     (detail || !state)
       && h(AppUsage, { name, born: detail?.versions.at(-1)?.deployed }, detail && stats(countsOf(detail))),
     detail?.ports && listCard(ports, detail.ports.flatMap(port => port.nodes.map(on => ({ ...port, ...on })))),
-    detail?.schedules && listCard(schedules, detail.schedules),
+    detail?.schedules && listCard(schedulesOf(name), detail.schedules),
     settings && !settings.process && may("all") && pagedCard(jobsOf(name)), detail && tablesOf(detail));
 }
 

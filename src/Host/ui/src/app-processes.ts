@@ -1,4 +1,5 @@
-import { post } from "./api";
+import { when } from "./action";
+import { post, send } from "./api";
 import { App, AppFormation, AppInstance } from "./app-api";
 import { Child, el, state as dotted, View } from "./dom";
 import { bytes, group, time } from "./format";
@@ -37,6 +38,8 @@ export function formationText({ state, ready, wanted }: AppFormation): string {
   return wanted === 0 ? state : `${ready} of ${wanted} instances`;
 }
 
+const isCommand = ({ name }: AppInstance) => name.startsWith("run.");
+
 export function instancesOf(app: string, instances: AppInstance[]): Listing<AppInstance> {
   const types = instances.filter(one => !one.state.startsWith("stop")).map(one => one.name.split(".")[0]);
   const first = types.includes("web") ? "web" : types.at(0) ?? "web";
@@ -47,8 +50,13 @@ export function instancesOf(app: string, instances: AppInstance[]): Listing<AppI
       one.name, stateLabel(one.state), one.node ?? "–", one.version, time(one.since), group(one.restarts),
       one.memoryBytes ? bytes(one.memoryBytes) : "–", errorCell(one.problem),
     ],
+    acts: instances.some(isCommand) ? one => when(isCommand(one), {
+      name: "Stop", title: `Stop ${one.name}`, needs: "manage", warning: "The command ends, and is not repeated.",
+      done: `${one.name} is stopping.`, run: () => send("DELETE", `apps/${app}/commands/${one.name}`),
+    }) : undefined,
     add: {
-      name: "Scale", fields: { "Process type": first, "Instances": String(types.filter(one => one === first).length) },
+      name: "Scale", needs: "manage",
+      fields: { "Process type": first, "Instances": String(types.filter(one => one === first).length) },
       run: async (type, count) => {
         if (!/^\d{1,4}$/.test(count))
           throw new Error("The number of instances must be a whole number.");

@@ -1,3 +1,4 @@
+import { when } from "./action";
 import { post } from "./api";
 import { AppPort, AppPortNode, AppSchedule, AppService } from "./app-api";
 import { errorCell, stateLabel } from "./app-processes";
@@ -30,12 +31,17 @@ export const ports: Listing<AppPort & AppPortNode> = {
   ],
 };
 
-export const schedules: Listing<AppSchedule> = {
+export const schedulesOf = (app: string): Listing<AppSchedule> => ({
   title: "Scheduled commands", empty: "No scheduled commands.",
   columns: ["schedule", "command", "state", "next", "last", "runs", "failed", "skipped", "latest error"],
   cells: one => [
-    one.schedule, el("code", {}, one.service ? `${one.service}: ${one.command}` : one.command), stateLabel(one.state),
+    one.timeZone ? `${one.schedule} (${one.timeZone})` : one.schedule,
+    el("code", {}, one.service ? `${one.service}: ${one.command}` : one.command), stateLabel(one.state),
     one.next ? time(one.next) : "–", one.ended ? time(one.ended) : "–",
     group(one.runs), group(one.failures), group(one.skips), errorCell(one.error),
   ],
-};
+  acts: ({ command, state }) => when(state === "idle", {
+    name: "Run now", title: `Run ${command}`, needs: "manage", help: "Its output goes to the app's log.",
+    done: "The command is about to start.", run: () => post(`apps/${app}/schedules/start`, { schedule: command }),
+  }),
+});

@@ -12,6 +12,7 @@ import { badge, callout, emptyState, section } from "./widgets";
 interface Variable {
   name: string; kind: "listed" | "build-only" | "app-only" | "separate" | "generated"; forApp: boolean;
   forBuilds: boolean; isPending?: boolean; needsBuild?: boolean; overriddenBy?: string; isRemoved?: boolean;
+  value?: string;
 }
 
 /** `build` is the one to repeat, so that the changes take effect. */
@@ -20,7 +21,9 @@ interface Variables { items: Variable[]; needsBuild: boolean; build?: number }
 /** The variables of one app. */
 interface List extends Variables { app: string; isDeployed: boolean }
 
-interface Change { set?: Record<string, { value?: string; forBuilds?: boolean }>; remove?: string[] }
+interface Entry { value?: string; forBuilds?: boolean; isPlain?: boolean }
+
+interface Change { set?: Record<string, Entry>; remove?: string[] }
 
 export const variablesField: FieldOptions =
   { lines: "", example: "API_KEY=value", hint: "One NAME=value in each line, as in a .env file." };
@@ -29,8 +32,9 @@ export const forBuildsField = (isChecked: boolean): Field => ({
   isChecked, hint: "Frameworks such as Vite need that. Every dependency's install script can then read the values.",
 });
 
-export function entriesOf(lines: string, forBuilds?: boolean): NonNullable<Change["set"]> {
-  return Object.fromEntries(Object.entries(parseVariables(lines)).map(([name, value]) => [name, { value, forBuilds }]));
+export function entriesOf(lines: string, forBuilds?: boolean, isPlain?: boolean): Record<string, Entry> {
+  return Object.fromEntries(
+    Object.entries(parseVariables(lines)).map(([name, value]) => [name, { value, forBuilds, isPlain }]));
 }
 
 export async function changeVariables(app: string, change: Change, isDeferred: boolean): Promise<unknown> {
@@ -39,7 +43,7 @@ export async function changeVariables(app: string, change: Change, isDeferred: b
   return isDeferred ? undefined : result;
 }
 
-/** The one list of an app's variables. Their values are never shown, unless the network has generated them. */
+/** The one list of an app's variables. A secret is never shown, unless the network has generated it. */
 export function VariablesTab({ name: app, state }: TabProps): View {
   const variables = useGet<Variables>(`apps/${app}/variables`).value;
   if (!state || !variables)
@@ -47,7 +51,7 @@ export function VariablesTab({ name: app, state }: TabProps): View {
   const list = { ...variables, app, isDeployed: state.detail !== undefined };
   const inFiles = Object.entries(state.detail?.settings.vars ?? {});
   return all(list.isDeployed && pendingNote(list),
-    section("Variables", buttons(when(list.isDeployed || may("all"), adding(list))), list.items.length === 0
+    section("Variables", buttons(when(list.isDeployed || may("manage"), adding(list))), list.items.length === 0
       ? emptyState("No variables", "They override the project's files, and their values are not shown again.")
       : settingRows(list.items.map(one => rowOf(one, list)))),
     inFiles.length > 0 && card("From app.conf", "", note("The live version has these from the project's files."),
@@ -73,16 +77,20 @@ function rowOf(variable: Variable, list: List): Setting {
   return {
     name, acts: isRemoved ? [] : actsOf(variable, list),
     hint: overriddenBy ? `Overridden by ${overriddenBy}.` : hints[kind],
-    value: el("div", { class: "badges" },
+    value: el("div", { class: "badges" }, variable.value !== undefined && el("code", {}, variable.value || '""'),
       isRemoved ? badge("Removed") : kind === "generated" ? badge("Generated")
         : badge(forApp && forBuilds ? "App and builds" : forBuilds || !forApp ? "Builds only" : "App only"),
       overriddenBy && badge("Overridden", "warn"), list.isDeployed && waits && badge(waits, "warn")),
   };
 }
 
-function actsOf({ name, kind, forApp, forBuilds, overriddenBy }: Variable, list: List): Action[] {
+function actsOf(variable: Variable, list: List): Action[] {
+  return changesOf(variable, list).map(act => ({ needs: "manage", ...act }));
+}
+
+function changesOf({ name, kind, forApp, forBuilds, overriddenBy, value: shown }: Variable, list: List): Action[] {
   const [path, apply] = [`apps/${list.app}`, applyField(list)];
-  if (!may("all")) {
+  if (!may("manage")) {
     return when(forApp && kind !== "generated" && list.isDeployed, {
       name: "Delete", title: `Delete ${name}`, needs: "deploy", warning: "The app restarts without it.",
       run: () => send("DELETE", `${path}/secrets/${name}`),
@@ -99,11 +107,14 @@ function actsOf({ name, kind, forApp, forBuilds, overriddenBy }: Variable, list:
   }), {
     name: "Edit", title: `Edit ${name}`, submit: "Save", done: `${name} is saved.`,
     fields: {
-      "New value": { lines: "", hint: "Leave it empty to keep the present value." },
+      "New value": { lines: shown ?? "", hint: "Leave it empty to keep the present value." },
       "Builds can read it": forBuildsField(forBuilds), ...apply,
     },
-    run: (value, isRead, choice) => save(
-      list, { set: { [name]: { value: value.replace(/\n$/, "") || undefined, forBuilds: isRead !== "" } } }, choice),
+    run: (text, isRead, choice) => {
+      const value = text.replace(/\n$/, "") || undefined;
+      const isPlain = value !== undefined && shown !== undefined ? true : undefined;
+      return save(list, { set: { [name]: { value, forBuilds: isRead !== "", isPlain } } }, choice);
+    },
   }, {
     name: "Delete", title: `Delete ${name}`, warning: "Its value cannot be recovered.", fields: apply,
     done: `${name} is deleted.`, run: choice => save(list, { remove: [name] }, choice),
@@ -122,10 +133,15 @@ function adding(list: List): Action {
       throw new Error(`The app has ${taken.map(one => one.name).join(", ")}. Tick "Replace what exists" to go on.`);
     return lines;
   };
-  return may("all") ? {
-    ...act, fields: { ...fields, "Builds can read them": forBuildsField(false), ...applyField(list) },
-    run: async (lines, replaces, isRead, choice) =>
-      save(list, { set: entriesOf(checked(lines, replaces), isRead ? true : undefined) }, choice),
+  return may("manage") ? {
+    ...act, needs: "manage",
+    fields: {
+      ...fields, "Builds can read them": forBuildsField(false),
+      "They are no secrets": { isChecked: false, hint: "Their values are then shown in this list." },
+      ...applyField(list),
+    },
+    run: async (lines, replaces, isRead, isPlain, choice) => save(list,
+      { set: entriesOf(checked(lines, replaces), isRead ? true : undefined, isPlain ? true : undefined) }, choice),
   } : {
     ...act, fields, needs: "deploy", help: "The app restarts with them.",
     run: async (lines, replaces) =>

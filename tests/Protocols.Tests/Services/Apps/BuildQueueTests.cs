@@ -100,6 +100,24 @@ public sealed class BuildQueueTests : BuildTest
     }
 
     [Fact]
+    public void The_scope_app_builds_and_approves_only_what_stays_within_its_app()
+    {
+        var colleague = new BuildRow("shop", "ada") { IsByManager = true, Commit = Commit(1) };
+        var server = new AppManifest { Name = "shop", Process = ProcessWorld.Web with { HasDatabase = true } };
+        var limited = server with { Limits = AppLimits.Default with { HistoryBytes = 1 << 30 } };
+
+        World.Ask(BuildCalls.Submit(colleague)).Open();
+        Assert.Equal(["limits.history", "outbound"], Build(limited with { Outbound = ["*"] }).Gains!.Keys.Order());
+        Assert.Equal(Refusal.Denied, World.Ask(BuildCalls.Approve(colleague with { Number = 1 })).Code);
+
+        World.Ask(BuildCalls.Submit(colleague)).Open();
+        Assert.Equal(BuildState.Held, Build(limited).State);
+        World.Ask(BuildCalls.Approve(colleague with { Number = 2 })).Open();
+        Assert.Null(Build(limited).Gains);
+        Assert.Equal(1 << 30, Live().Manifest.Limits.HistoryBytes);
+    }
+
+    [Fact]
     public void A_build_gets_no_secret_of_the_app_or_its_repository_and_no_cache_of_another_caller()
     {
         World.Ask(AppCalls.Deploy(Shop)).Open();

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Protocols.Tests.Services.Apps.ProcessWorld;
@@ -93,6 +94,58 @@ public sealed class CommandSchedulerTests
         Assert.Single(_world.Rows.Under(""), row => row.Key.EndsWith("/commands", StringComparison.Ordinal));
         _world.Apply(Schedule());
         Assert.DoesNotContain(_world.Rows.Under(""), row => row.Key.EndsWith("/commands", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_time_zone_keeps_the_local_hour_across_daylight_saving()
+    {
+        _world.Now = Utc("2027-03-27T00:00Z");
+        _world.Apply(Schedule(Backup with { Source = "0 9 * * *", TimeZone = "Europe/Berlin" }));
+        Assert.Equal(Utc("2027-03-27T08:00Z"), Command.Next);
+        _world.Now = Command.Next!.Value;
+        _world.Skip(1);
+        Assert.Equal(Utc("2027-03-28T07:00Z"), Command.Next);
+
+        static long Utc(string time) => DateTimeOffset.Parse(time, null).ToUnixTimeMilliseconds();
+    }
+
+    [Fact]
+    public void An_unknown_zone_is_refused_and_so_is_any_below_the_level()
+    {
+        var unknown = new AppManifest { Name = Name, Process = Web, Triggers = [Backup with { TimeZone = "Berlin" }] };
+        Assert.Contains("such as Europe/Berlin", _world.Ask(AppCalls.Check(unknown)).Message);
+        _world.Level = ChainLevel.Floor;
+        Assert.Contains("time-zone", _world.Ask(Schedule(Backup with { TimeZone = "UTC" })).Message);
+    }
+
+    [Fact]
+    public void A_leader_that_lacks_the_zone_reports_it_and_runs_nothing()
+    {
+        var lost = Backup with { TimeZone = "Nowhere/City" };
+        var inputs = new PlanInputs(Name, false, Web, null, _ => throw new NotSupportedException(), _world.Now, () => 1)
+        { Triggers = [lost] };
+        var plan = _world.Plan with { Commands = [new(lost) { Next = _world.Now }] };
+
+        var state = Assert.Single(new CommandScheduler(plan, inputs, same => same).Run().Commands!);
+
+        Assert.True(state is { DueSince: null, Instance: null, Error: not null } && state.Next > _world.Now);
+    }
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData(" backup ")]
+    [InlineData("rate(1 minute)")]
+    public void A_manual_start_adds_one_run_and_keeps_the_next_time(string name)
+    {
+        _world.Apply(Schedule(Backup, Backup with { Source = "0 3 * * *", Command = "clean" }));
+        var next = _world.Plan.Commands![0].Next;
+        Assert.Equal(Refusal.Invalid, _world.Ask(AppSchedules.Start(Name, null)).Code);
+        Assert.Equal(AppSchedules.NoSuchSchedule, _world.Ask(AppSchedules.Start(Name, "3")).Code);
+
+        _world.Ask(AppSchedules.Start(Name, name)).Open();
+
+        Assert.Equal((Backup, next), (Run.Schedule, _world.Plan.Commands![0].Next));
+        Assert.Equal(AppCalls.Conflict, _world.Ask(AppSchedules.Start(Name, name)).Code);
     }
 
     static Call Schedule(params AppTrigger[] triggers)

@@ -101,10 +101,11 @@ public sealed class DeployTokenFieldTests
         (nameof(AppHttp), "Routes"),
         (nameof(AppBinding), "Name"),
         (nameof(AppTrigger), "BatchSize Id Qualifier IsDisabled ReportsItemFailures Path Command Service Timeout"),
+        (nameof(AppTrigger), "TimeZone"),
         (nameof(AppLimits), "Fuel Time"),
         (nameof(FunctionSettings), "Runtime Handler Description Archive Name UrlCreatedAt Architecture Engine"),
         (nameof(AppProcess), "Release Archives Runtimes Platform Defaults Health Instances Idle PublicFlag"),
-        (nameof(AppProcess), "ImageReference MustAnswer Scratch StopTime"),
+        (nameof(AppProcess), "ImageReference MustAnswer Scratch StopTime IsJava"),
         (nameof(AppStack), "Choices Ignored References"),
         (nameof(StackReferences), "Spans Complete"),
         (nameof(ReferenceSpan), "Service Place Variable Start Length Inner"),
@@ -138,6 +139,16 @@ public sealed class DeployTokenFieldTests
     [Fact]
     public void Each_guarded_field_is_refused()
         => Assert.All(Guarded, one => Assert.Throws<Refusal>(() => DeployTokenRules.Check("shop", Live, one.Example)));
+
+    [Fact]
+    public void The_scope_app_adds_only_what_stays_within_its_app()
+    {
+        string[] own = ["AppLimits.", "StackService.", "ServiceMount.", "ImageConfig.", "AppStack."];
+        string[] more = ["AppProcess.Volumes", "AppProcess.Web", "AppProcess.Image", "AppProcess.Workers",
+            "AppProcess.HasDatabase", "AppHttp.IsPublic", "AppHttp.Targets"];
+        Assert.All(Guarded, one => Assert.Equal(own.Concat(more).Any(one.Fields.Contains),
+            Record.Exception(() => DeployTokenRules.Check("shop", Live, one.Example, isManager: true)) is null));
+    }
 
     [Fact]
     public void A_token_updates_the_image_of_a_service()

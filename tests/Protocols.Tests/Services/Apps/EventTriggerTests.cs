@@ -68,6 +68,23 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
+    public void A_schedule_of_events_follows_its_zone_and_fires_on_request()
+    {
+        var daily = EveryMinute with { Source = "0 9 * * *" };
+        _world.Deploy(daily);
+        var inUtc = NextTime();
+        _world.Deploy(daily with { TimeZone = "Asia/Kolkata" });
+        var local = NextTime();
+        Assert.Equal(new TimeSpan(5, 30, 0), new DateTime(2000, 1, 1).AddMilliseconds(inUtc - local).TimeOfDay);
+
+        _world.Do(AppSchedules.Start(Name, null));
+
+        Assert.Equal((daily.Source, local), (_world.NextEvent().ParseHead().Text("cron"), NextTime()));
+
+        long NextTime() => Assert.Single(AppSchedules.Read(_world.Ask(AppSchedules.List(Name)))).State.Next!.Value;
+    }
+
+    [Fact]
     public void A_full_queue_refuses_invocations_and_delays_a_schedule()
     {
         var world = new TriggerWorld(bytesMax: 100_000);

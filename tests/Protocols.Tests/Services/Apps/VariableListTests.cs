@@ -248,6 +248,30 @@ public sealed class VariableListTests : BuildTest
         Assert.InRange(World.Rows[VariableList.Prefix + "shop"]!.Length, 40 << 10, 50 << 10);
     }
 
+    [Fact]
+    public void Only_a_value_that_was_set_as_plain_is_shown()
+    {
+        World.Apply(AppCalls.Deploy(Shop));
+        Set("KEY", "secret");
+        Assert.Equal(Refusal.Invalid, SetPlain(null).Code);
+        Assert.Null(Shown());
+
+        SetPlain("open").Open();
+        Set("KEY", null, forBuilds: true);
+        Assert.Equal(("open", "open"), (Shown(), Live().Secrets["KEY"]));
+        Assert.Equal("open", VariableCalls.Read<RevealedValue>(World.Ask(VariableCalls.Reveal("shop", "KEY"))).Value);
+
+        World.Ask(AppCalls.SetSecret("shop", "KEY", "of a token")).Open();
+        Assert.Null(Shown());
+        Set("KEY", "secret again");
+        Assert.Null(Shown());
+
+        string? Shown() => Assert.Single(View.Items).Value;
+
+        Answer SetPlain(string? value) => World.Ask(VariableCalls.Change("shop",
+            new() { Set = new Dictionary<string, VariableSetting> { ["KEY"] = new(value) { IsPlain = true } } }));
+    }
+
     void CancelRollout()
     {
         World.Ask(AppCalls.SetDisabled("shop", true)).Open();

@@ -65,7 +65,9 @@ static class AppSchedules
             || (one.State.Trigger is var trigger && (name == trigger.Command || name == trigger.Path
                 || name == trigger.Source)));
         var remedy = $"give a number from `quil app schedule ls {app}`";
-        return matching switch
+        // Schedules that differ only in their times do the same.
+        var different = matching.DistinctBy(static one => one.State.Trigger with { Source = "", TimeZone = null });
+        return different.ToList() switch
         {
             [var only] => only,
             [] when all is [] => throw new Refusal(NoSuchSchedule, $"'{app}' has no schedule; add one to app.conf"),
