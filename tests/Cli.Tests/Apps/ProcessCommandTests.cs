@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Tests.Shared;
@@ -70,9 +69,10 @@ public sealed class ProcessCommandTests(RunningNetwork network)
         Assert.Contains("needs a container",
             (await network.RunAsync("", "app", "run", app.Name, "id", "--user", "0")).Error);
         Assert.Equal("24 80\r\n", (await network.RunAsync("", "app", "run", app.Name, "stty size", "--tty")).Output);
-        Assert.Contains("run.", await app.CommandAsync("run", "echo $((6 * 7)); sleep 600", "--detach"));
-        await Eventually.ReadAsync(() => app.CommandAsync("logs"), log => log.Contains("] 42"));
-        await app.CommandAsync("stop", Regex.Match(await app.CommandAsync("logs"), @"run\.\d(?=] 42)").Value);
+        var detached = $"{(await app.CommandAsync("run", "echo $((6 * 7)); sleep 600", "--detach"))["instance"]}";
+        await Eventually.ReadAsync(
+            () => network.MustAsync("app", "logs", app.Name), log => log.Contains($"[{detached}] 42"));
+        await app.CommandAsync("stop", detached);
         Assert.Equal("y\n", await Tool.RunAsync("sh", "-c", """dotnet "$@" </dev/null | head -1""", "sh",
             Path.Combine(AppContext.BaseDirectory, "quil.dll"), "app", "run", app.Name, "yes", "--home", network.Home));
         await Eventually.ReadAsync(() => network.MustAsync("app", "ps", app.Name), list => !list.Contains("run."));
