@@ -32,7 +32,7 @@ public sealed class BubblewrapContainerTests : ContainerTests
     [ContainerFact]
     public async Task A_command_controls_its_terminal_in_a_running_or_a_new_container_and_in_a_plain_image()
     {
-        await using var service = await StartAsync(_host, Spec("echo up; sleep 600"));
+        await using var service = await RuncTests.StartAsync(_host, Spec("echo up; sleep 600"));
         var shell = TestSandbox.Shell(TerminalScript);
         ProcessSpec[] specs =
         [

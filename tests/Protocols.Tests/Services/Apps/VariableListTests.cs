@@ -251,7 +251,7 @@ public sealed class VariableListTests : BuildTest
     [Fact]
     public void Only_a_value_that_was_set_as_plain_is_shown()
     {
-        World.Apply(AppCalls.Deploy(Shop));
+        World.Ask(AppCalls.Deploy(Shop)).Open();
         Set("KEY", "secret");
         Assert.Equal(Refusal.Invalid, SetPlain(null).Code);
         Assert.Null(Shown());
