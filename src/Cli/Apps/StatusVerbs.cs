@@ -97,7 +97,7 @@ static class StatusVerbs
                 $"{one.Name}: {one.Kind} {WithPrefix(one.Target, one.Prefix)}{(one.CanWrite ? ", writable" : "")}")),
             .. settings.Triggers.Select(static one => ("trigger",
                 $"{one.Kind} {WithPrefix(one.Source, one.Prefix)}{(one.Path is null ? "" : $" to {one.Path}")}"
-                    + (one.IsDisabled ? ", disabled" : ""))),
+                    + (one.TimeZone is null ? "" : $", in {one.TimeZone}") + (one.IsDisabled ? ", disabled" : ""))),
             ("outbound", string.Join(", ", settings.Outbound)), ("receipts", settings.HasReceipts ? "on" : ""),
             ("runtime", $"{settings.Runtime}"),
             ("limits", settings.Process is not null ? $"{Units.Bytes(limits.MemoryBytes)} per {limited}"

@@ -65,7 +65,8 @@ static class AppViews
         [.. manifest.Bindings.Select(static one
             => new AppBindingView(one.Name, $"{one.Kind}".ToLowerInvariant(), one.Target, one.Prefix, one.CanWrite))],
         [.. manifest.Triggers.Select(static one
-            => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled, one.Path))],
+            => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled, one.Path)
+            { TimeZone = one.TimeZone })],
         manifest.Outbound, new(manifest.Limits.Fuel, manifest.Limits.MemoryBytes, manifest.Limits.Time.TotalSeconds),
         manifest.HasReceipts, manifest.IsWasm ? manifest.Runtime ?? AppRuntimes.First : null, manifest.EngineName,
         manifest.Process is { } process ? AppProcessViews.SettingsOf(process) : null);

@@ -99,7 +99,11 @@ sealed record AppBindingView(string Name, string Kind, string Target, string Pre
 
 /// <param name="Kind">queue, schedule, bucket or topic.</param>
 /// <param name="Path">Where a process app receives the events.</param>
-sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsDisabled, string? Path = null);
+sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsDisabled, string? Path = null)
+{
+    /// <summary>Of a schedule; absent for UTC.</summary>
+    public string? TimeZone { get; init; }
+}
 
 /// <summary>The resources that one call may use.</summary>
 sealed record AppLimitsView(long Fuel, long MemoryBytes, double Seconds);

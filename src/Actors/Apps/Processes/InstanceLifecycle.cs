@@ -158,7 +158,7 @@ sealed class InstanceLifecycle(
     {
         if (instance.Console is { Command: not null } console)
         {
-            console.Fail(failure.Message);
+            console.Fail(failure.Message + (failure.Code == ProcessCalls.Outdated ? ", or a user ended it" : ""));
             return;
         }
         if (failure.Code is ProcessCalls.Outdated or AppRows.NoSuchApp)

@@ -198,8 +198,8 @@ sealed partial class JavaToolchain(SourceFolder source) : Toolchain
         ? $"{maven} --batch-mode -DskipTests{(source.Has(MavenSettings) ? $" -s {MavenSettings}" : "")} package"
         : (HasWrapper ? $"java -cp {Wrapper}.jar org.gradle.wrapper.GradleWrapperMain" : "gradle") + " --no-daemon "
             + (LinkCommand() is null && StageTask().IsMatch(BuildText) ? "stage"
-                : HasStartScript || Web?.Contains("build/install/", StringComparison.Ordinal) == true
-                    ? "assemble installDist" : "assemble");
+                : HasStartScript || Web?.Contains("build/install/", StringComparison.Ordinal) == true ? "installDist"
+                : "assemble");
 
     /// <returns>Null if the project names its own command.</returns>
     string? LinkCommand() => Web != Infer().Web ? null : HasStartScript ? LinkScript : LinkJar;
