@@ -36,6 +36,7 @@ static class AppPostgresRoutes
     {
         Commands = "quil app postgres upgrade",
         Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
@@ -44,6 +45,7 @@ static class AppPostgresRoutes
     {
         Commands = "quil app postgres password",
         Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 }

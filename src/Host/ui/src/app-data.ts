@@ -83,7 +83,7 @@ function storeCard(name: string, store: Store, isKept: boolean): View {
 function postgresCard(name: string, { image }: AppService): View {
   return section("PostgreSQL",
     buttons([{
-      name: "Change the password", done: "The app runs with a new password.",
+      name: "Change the password", needs: "manage", done: "The app runs with a new password.",
       warning: "The app and its services restart, and clients that have the old password are locked out.",
       run: () => post(`apps/${name}/postgres/password`),
     }]),
