@@ -34,8 +34,8 @@ static class VariablesVerb
                 var list = await admin.CallAsync(app.Route(parsed, AppVariableRoutes.List), cancel);
                 print.List(list.Items, VariableViewJson.Default.VariableView,
                     new Column<VariableView>("VARIABLE", static one => one.Name),
-                    new Column<VariableView>("VALUE", static one => one.Value?.ReplaceLineEndings("\\n") ?? "(hidden)"),
-                    new Column<VariableView>("REACHES", ReachOf), new Column<VariableView>("STATE", StateOf));
+                    new Column<VariableView>("REACHES", ReachOf), new Column<VariableView>("STATE", StateOf),
+                    new Column<VariableView>("VALUE", static one => one.Value?.ReplaceLineEndings("\\n") ?? "***"));
                 if (list.Items is [])
                     context.Say(parsed, $"no variable is stored under the name {parsed.GetValue(app)}");
                 if (list.Items.Any(static one => one.NeedsBuild || one.IsPending))

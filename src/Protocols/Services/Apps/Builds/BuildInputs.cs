@@ -27,5 +27,5 @@ static class BuildInputs
     /// <returns>Those of the version that runs; null if the build is needed whatever its own are.</returns>
     public static string? ToSkip(TableTransaction tx, BuildRow build)
         => build.IsOptional == true && AppRows.Find(tx, build.App) is { } app
-            && BuildQueue.HasRun(tx, app) ? BuildRows.OfLiveVersion(tx, app)?.Inputs : null;
+            && ProcessRows.HasRun(tx, app) ? BuildRows.OfLiveVersion(tx, app)?.Inputs : null;
 }

@@ -24,10 +24,6 @@ sealed class BuildQueue(TableTransaction tx)
                 + $"remove one, as with `quil app rm {previews[0].App}`");
     }
 
-    /// <summary>False until the processes of one of its versions have started.</summary>
-    public static bool HasRun(TableTransaction tx, AppRow app)
-        => AppRows.Manifest(tx, app).Process is null || ProcessRows.Plan(tx, app.Serial)?.Live is not null;
-
     /// <summary>The commit that is live once the open builds have succeeded; null if that is no commit.</summary>
     public string? HeadOf(string name)
         => BuildRows.Of(tx, name).FindLast(static one => one is { IsOpen: true, IsDryRun: false })?.Commit
@@ -125,7 +121,7 @@ sealed class BuildQueue(TableTransaction tx)
     {
         var app = AppRows.Find(tx, push.App);
         if (push is not { Via: DeployCaller.Push, IsByAdmin: true } || push.Flags.Contains(BuildFlags.Reset)
-            || (app is not null && HasRun(tx, app))
+            || (app is not null && ProcessRows.HasRun(tx, app))
             || BuildRows.Of(tx, push.App).FindLast(static one => one is { IsByAdmin: true, IsDryRun: false })
                 is not { HasFiles: true, State: not (BuildState.Cancelled or BuildState.Deployed) } last)
             return null;

@@ -31,3 +31,9 @@ sealed record ScheduledCommand(AppTrigger Trigger)
 
     public bool IsWaiting => DueSince is not null && Instance is null;
 }
+
+/// <param name="Number">Counts from 1, in the order of the app's triggers.</param>
+/// <param name="State">A schedule that sends events has only its next time.</param>
+sealed record NumberedSchedule(int Number, ScheduledCommand State);
+
+sealed record ScheduleList(IReadOnlyList<NumberedSchedule> Items);

@@ -12,6 +12,10 @@ static class ProcessRows
 
     public static ProcessPlan? Plan(TableTransaction tx, long serial) => tx.Get<ProcessPlan>(PlanKey(serial));
 
+    /// <summary>False until the processes of one of its versions have started.</summary>
+    public static bool HasRun(TableTransaction tx, AppRow app)
+        => AppRows.Manifest(tx, app).Process is null || Plan(tx, app.Serial)?.Live is not null;
+
     /// <summary>Stores a plan with the leases and the alarms that follow from it.</summary>
     /// <returns>Whether it has changed.</returns>
     public static bool Save(TableTransaction tx, long serial, ProcessPlan plan)

@@ -76,9 +76,3 @@ static class AppSchedules
         };
     }
 }
-
-/// <param name="Number">Counts from 1, in the order of the app's triggers.</param>
-/// <param name="State">A schedule that sends events has only its next time.</param>
-sealed record NumberedSchedule(int Number, ScheduledCommand State);
-
-sealed record ScheduleList(IReadOnlyList<NumberedSchedule> Items);

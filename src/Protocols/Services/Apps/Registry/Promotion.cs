@@ -53,7 +53,7 @@ static class Promotion
             throw new Refusal(Refusal.Invalid, $"name two apps; `quil app rollback {source.Name}` changes a version");
         var version = AppRows.Version(tx, source.Serial, number);
         var isCandidate = ProcessRows.Plan(tx, source.Serial)?.Rollout?.Generation.Id == version.ManifestId;
-        return BuildQueue.HasRun(tx, source) && !isCandidate ? version
+        return ProcessRows.HasRun(tx, source) && !isCandidate ? version
             : throw new Refusal(AppCalls.Conflict, $"version {number} of '{source.Name}' has not run yet");
     }
 
