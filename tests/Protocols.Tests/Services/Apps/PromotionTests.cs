@@ -110,6 +110,13 @@ public sealed class PromotionTests : BuildTest
         };
     }
 
+    [Fact]
+    public void A_database_without_code_is_not_promoted()
+    {
+        var database = Production with { Process = new() { Stack = AddOns.StackOf([AddOns.Named("postgres")]) } };
+        Assert.Throws<Refusal>(() => PromotionRules.Apply(database, database, takesSettings: false));
+    }
+
     void DeployBoth()
     {
         World.Apply(AppCalls.Deploy(Production));

@@ -4,13 +4,15 @@ namespace QuilActors.Protocols.Services.Apps;
 /// target's, so a promotion never carries access, data or secrets across.</summary>
 static class PromotionRules
 {
+    const string NoCode = "a database without code";
+
     /// <param name="takesSettings">Whether the source's vars and schedules replace the target's.</param>
     /// <exception cref="Refusal">The code does not fit the target.</exception>
     public static AppManifest Apply(AppManifest source, AppManifest target, bool takesSettings)
     {
         if (source.Function is not null || target.Function is not null)
             throw new Refusal(Refusal.Invalid, "a Lambda function is not promoted; move its alias instead");
-        if (KindOf(source) != KindOf(target))
+        if (KindOf(source) != KindOf(target) || KindOf(source) == NoCode)
             throw Misfit(source, target, $"it is {KindOf(source)}, and '{target.Name}' is {KindOf(target)}");
         if (source.Process?.Stack is { } stack && source.Process.IsCompose
             && !stack.Services.Select(NameOf).ToHashSet().SetEquals(target.Process!.Stack!.Services.Select(NameOf)))
@@ -69,6 +71,7 @@ static class PromotionRules
     {
         null => manifest.Main is null ? "a site" : "a Wasm app",
         { IsCompose: true } => "a Compose project",
+        { HasOwnCode: false, Stack: { } stack } when !stack.Services.Any(static one => one.IsApp) => NoCode,
         { HasOwnCode: false } => "an image that runs as a stack",
         { HasDatabase: true } => "a process app with a SQLite database",
         _ => "a process app",
