@@ -139,12 +139,13 @@ static class RunCommand
     { Description = "allow admin commands that change actors, journals, snapshots, shards or the cluster" };
 
     /// <summary>Stops the node when the pipe from its parent closes, which also happens if the parent dies. Each line
-    /// read describes the link faults to inject.</summary>
-    static Task WatchStandardInput(CancellationTokenSource stop, LinkFaults links) => Task.Run(async () =>
+    /// read describes the link faults to inject. Even an asynchronous read of the console blocks a thread, and the pool
+    /// has only one for each core, so this takes its own.</summary>
+    static Task WatchStandardInput(CancellationTokenSource stop, LinkFaults links) => Task.Factory.StartNew(() =>
     {
         using var input = new StreamReader(Console.OpenStandardInput());
-        while (await input.ReadLineAsync() is { } line)
+        while (input.ReadLine() is { } line)
             links.Read(line);
-        await stop.CancelAsync();
-    });
+        stop.Cancel();
+    }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }
