@@ -138,7 +138,7 @@ sealed class Http1Connection : IDisposable
     {
         _isUploading = true;
         SetTimer(Timeout.InfiniteTimeSpan);
-        await using var body = new RequestStream(_stream, isChunked: content.Headers.ContentLength is null);
+        await using var body = new OutgoingBody(_stream, isChunked: content.Headers.ContentLength is null);
         var mustClose = false;
         try
         {

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 namespace QuilActors.Gateways.Http1;
 
 /// <summary>Sends the body of a request, each write at once.</summary>
-sealed class RequestStream(Stream connection, bool isChunked) : AsyncStream
+sealed class OutgoingBody(Stream connection, bool isChunked) : AsyncStream
 {
     const int FramingBytesMax = 12;
 
