@@ -51,6 +51,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" s3-faults s3,storage eng/soak/s3_faults.py --faults "$(size 6 45)"
   "$1" s3-mixed s3,storage,upgrades eng/soak/s3_faults.py --old "$old" --faults "$(size 6 45)"
   "$1" terraform s3,services eng/terraform.sh
+  "$1" proxy apps,hosts eng/proxy.py
   "$1" frameworks builds eng/frameworks.sh
   "$1" package-managers builds eng/package-managers.py
   "$1" sparql graphs eng/sparql-differential.py --quil "$QUIL" --seeds "$(size 3 20)"

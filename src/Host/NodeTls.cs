@@ -50,9 +50,23 @@ sealed class NodeTls : IAsyncDisposable
     /// <param name="others">Further certificates of this machine.</param>
     public IEnumerable<HealthIssue> IssuesAt(DateTimeOffset now, IEnumerable<CertificatePeriod> others)
         => others.Select(one => one.IssueAt(now)).OfType<HealthIssue>()
-            .Union(Certificates?.IssuesAt(now) ?? []).Concat(Acme?.IssuesAt(now) ?? []);
+            .Union(Certificates?.IssuesAt(now) ?? []).Concat(Acme?.IssuesAt(now) ?? []).Concat(WildcardIssues());
 
     public ValueTask DisposeAsync() => Acme?.DisposeAsync() ?? default;
+
+    /// <summary>While only the local CA vouches for HTTPS, it covers these names like any other.</summary>
+    IEnumerable<HealthIssue> WildcardIssues()
+    {
+        if (_settings.TlsListen is null || (Acme is null && !Certificates!.IsFromFile))
+            return [];
+        var uncovered = _apps.All().SelectMany(static app => app.Hosts).Where(HostPatterns.IsWildcard)
+            .Where(wildcard => Certificates!.NotInFile([$"any-name{wildcard[1..]}"]).Any()).Take(5).ToList();
+        return uncovered is [] ? [] :
+        [
+            new(HealthModel.Certificate, false, $"no certificate covers {string.Join(", ", uncovered)}",
+                "put a wildcard certificate into quil.gateway.tls.certificate-file, or add each name in full instead"),
+        ];
+    }
 
     IEnumerable<string> HostsOfApps() => _settings.TlsListen is null ? []
         : _apps.All().SelectMany(app => new AppHosts(_settings.Domain).DnsNamesOf(app.Manifest, app.Domains));

@@ -17,6 +17,7 @@ static class AppCommand
         SecretCommand.Build(context), VariablesVerb.Build(context),
         ChangeVerbs.Promote(context), ScheduleCommand.Build(context), AccessVerbs.Access(context),
         AccessVerbs.Domain(context), AccessVerbs.Password(context), AccessVerbs.Unseal(context),
+        AccessVerbs.Maintenance(context), AccessVerbs.Page(context),
         BuildVerbs.Build(context), BuildVerbs.Approve(context), SourceVerbs.Source(context),
         SourceVerbs.Connect(context), SourceVerbs.Previews(context), AppActorCommand.Build(context),
         MetricsVerb.Build(context), JobCommand.Build(context), VerifyVerb.Build(context));

@@ -47,8 +47,8 @@ static class StatusVerbs
             }, app);
     }
 
-    static string State(AppView app)
-        => app.IsDisabled ? "disabled" : app.HasPassword == true ? "password" : app.IsPublic ? "public" : "private";
+    static string State(AppView app) => app.IsDisabled ? "disabled" : app.IsInMaintenance == true ? "maintenance"
+        : app.HasPassword == true ? "password" : app.IsPublic ? "public" : "private";
 
     static string Describe(AppFormationView formation)
         => formation.Wanted == 0 ? formation.State : $"{formation.Ready}/{formation.Wanted} {formation.State}";
@@ -85,6 +85,9 @@ static class StatusVerbs
                 _ => "in the volume",
             }),
             ("hosts", string.Join(", ", settings.Hosts.Union(detail.App.Domains ?? []))),
+            .. (app.Redirects?.AsEnumerable() ?? []).Select(static one => ("redirect", $"{one.Key} to {one.Value}")),
+            ("affinity", settings.Affinity ?? ""), ("compression", settings.IsUncompressed == true ? "off" : ""),
+            ("pages", string.Join(", ", app.Pages ?? [])),
             ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
             ("routes", string.Join(", ", settings.Routes)),
             .. (detail.Ports ?? []).Select(static one => ("tcp", $"{one.Port} to {one.Target}")),

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.AdminTokens;
 using QuilActors.Protocols.Services.Apps;
@@ -39,6 +40,13 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         _changes.Handle(AppBuildRoutes.AddDomain, AddDomainAsync),
         _changes.Handle(AppBuildRoutes.RemoveDomain,
             (http, _) => EditAsync(http, app => AppCalls.RemoveDomain(app, DomainOf(http)))),
+        _changes.Handle(AppBuildRoutes.BeginMaintenance,
+            (http, _) => EditAsync(http, static app => AppCalls.SetMaintenance(app, true), "maintenance mode")),
+        _changes.Handle(AppBuildRoutes.EndMaintenance,
+            (http, _) => EditAsync(http, static app => AppCalls.SetMaintenance(app, false))),
+        _changes.Handle(AppBuildRoutes.SetPage, SetPageAsync),
+        _changes.Handle(AppBuildRoutes.RemovePage,
+            (http, _) => EditAsync(http, app => AppCalls.SetPage(app, http.PathValue(AppBuildRoutes.Page), null))),
         AppBuildRoutes.NewPassword.Handle(context, NewPasswordAsync),
         _changes.Handle(AppBuildRoutes.RemovePassword,
             (http, _) => EditAsync(http, static app => AppCalls.SetPassword(app, null))),
@@ -169,9 +177,25 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
     }
 
     Task<AppUpdate> AddDomainAsync(HttpContext http, AppPlatform apps)
-        => new AppHosts(apps.Domain).NameIn(DomainOf(http)) is { } name
-            ? throw AdminException.BadRequest($"that host name always means the app '{name}'; choose another")
-            : EditAsync(http, app => AppCalls.AddDomain(app, DomainOf(http)));
+    {
+        var domain = DomainOf(http);
+        if (new AppHosts(apps.Domain).NameIn(domain) is { } name)
+        {
+            throw AdminException.BadRequest(name == "*" ? "those host names always mean the apps of the same name"
+                : $"that host name always means the app '{name}'; choose another");
+        }
+        return http.OptionalText(AppBuildRoutes.RedirectTo) is { } target
+            ? EditAsync(http, app => AppCalls.RedirectDomain(app, domain, HostRedirects.TargetOf(target)), "a redirect")
+            : EditAsync(http, app => AppCalls.AddDomain(app, domain),
+                HostPatterns.IsWildcard(domain) ? "a wildcard domain" : null);
+    }
+
+    async Task<AppUpdate> SetPageAsync(HttpContext http, AppPlatform apps)
+    {
+        var html = (await ReadPrivateAsync(AppBuildRoutes.SetPage, http)).Html ?? "";
+        return await EditAsync(
+            http, app => AppCalls.SetPage(app, http.PathValue(AppBuildRoutes.Page), html), "a page of the app's own");
+    }
 
     async Task<PasswordView> NewPasswordAsync(HttpContext http, AppPlatform apps)
     {
@@ -182,6 +206,11 @@ sealed class AppBuildEndpoints(AdminContext context) : ICommandPalette
         return new(password);
     }
 
-    async Task<AppUpdate> EditAsync(HttpContext http, Func<string, Call> call)
-        => AppCalls.ReadUpdate(await context.Services!.AskAsync(call(AppRequests.Name(http)), http.RequestAborted));
+    /// <param name="newSetting">What a leader of the previous level would refuse without naming the remedy.</param>
+    async Task<AppUpdate> EditAsync(HttpContext http, Func<string, Call> call, string? newSetting = null)
+    {
+        if (newSetting is not null)
+            await context.Services!.RequireLevelAsync(ChainLevel.Defaults, newSetting, http.RequestAborted);
+        return AppCalls.ReadUpdate(await context.Services!.AskAsync(call(AppRequests.Name(http)), http.RequestAborted));
+    }
 }

@@ -17,6 +17,9 @@ static class AppViews
             Domains = app.Domains,
             Links = app.Links?.Select(static one
                 => new AppLinkView(one.App, one.Service, one.HostName(), one.Ports, LinkRules.NamesOf(one))).ToList(),
+            Redirects = HostRedirects.Merge(manifest.Http, app.Redirects) is { Count: > 0 } all ? all : null,
+            IsInMaintenance = app.IsInMaintenance,
+            Pages = app.Pages,
             HasPassword = app.PasswordHash is null ? null : true,
             Formation = manifest.Process is not null && apps.Client.Directory.Find(app.Name)?.Plan is { } plan
                 ? AppProcessViews.FormationOf(plan, apps.Client.IsUnreachable) : null,
@@ -69,5 +72,9 @@ static class AppViews
             { TimeZone = one.TimeZone })],
         manifest.Outbound, new(manifest.Limits.Fuel, manifest.Limits.MemoryBytes, manifest.Limits.Time.TotalSeconds),
         manifest.HasReceipts, manifest.IsWasm ? manifest.Runtime ?? AppRuntimes.First : null, manifest.EngineName,
-        manifest.Process is { } process ? AppProcessViews.SettingsOf(process) : null);
+        manifest.Process is { } process ? AppProcessViews.SettingsOf(process) : null)
+    {
+        Affinity = manifest.Http.Affinity?.ToString().ToLowerInvariant(),
+        IsUncompressed = manifest.Http.IsUncompressed,
+    };
 }

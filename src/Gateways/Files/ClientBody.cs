@@ -64,6 +64,10 @@ sealed class ClientBody : AsyncStream
     /// </summary>
     public bool DrainsAll { get; set; }
 
+    /// <summary>Suspends the idle timeout until the response has ended, for a reader that has a limit of its own.
+    /// </summary>
+    public bool MayPause { get; set; }
+
     /// <summary>Whether reading has started.</summary>
     public bool WasWanted { get; private set; }
 
@@ -85,7 +89,7 @@ sealed class ClientBody : AsyncStream
             await ContinueAsync(cancellationToken);
         _patience.CancelAfter(Timeout.InfiniteTimeSpan);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        silence.CancelAfter(_silenceMax);
+        silence.CancelAfter(MayPause ? Timeout.InfiniteTimeSpan : _silenceMax);
         try
         {
             var count = await _body.ReadAsync(buffer, silence.Token);
@@ -111,6 +115,7 @@ sealed class ClientBody : AsyncStream
     /// <summary>Ends the answer, then reads what is left of the body, within limits.</summary>
     public async Task FinishAsync()
     {
+        MayPause = false;
         if (IsRead || _isWaiting || _isSilent || _http.RequestAborted.IsCancellationRequested)
             return;
         try

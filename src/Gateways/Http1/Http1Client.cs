@@ -4,7 +4,8 @@ using System.Security.Authentication;
 namespace QuilActors.Gateways.Http1;
 
 /// <summary>A pool of HTTP/1.1 connections to one server. Unlike <see cref="SocketsHttpHandler"/>, it reads the
-/// response while it sends the body, delays no part of a body, and never repeats a request. Thread-safe.</summary>
+/// response while it sends the body, delays no part of a body, and repeats only a safe request on a kept connection
+/// that closes without a response (RFC 9112, section 9.3.1). Thread-safe.</summary>
 /// <param name="connect">Returns null, or throws an <see cref="IOException"/>, if it cannot connect.</param>
 /// <param name="idleMax">How long a connection may wait for its next request. The server must wait longer.</param>
 sealed class Http1Client(Func<CancellationToken, Task<Stream?>> connect, TimeSpan idleMax, TimeProvider time)
@@ -33,8 +34,16 @@ sealed class Http1Client(Func<CancellationToken, Task<Stream?>> connect, TimeSpa
         var small = request.Content is null ? []
             : IsStreamed(request) || request.Headers.ExpectContinue == true ? null
             : await request.Content.ReadAsByteArrayAsync(cancel);
-        var connection = TakeIdle() ?? new Http1Connection(await ConnectAsync(cancel), Return, time);
-        return await connection.SendAsync(request, small, timeout, cancel);
+        if (TakeIdle() is not { } kept)
+            return await (await ConnectAsync(cancel)).SendAsync(request, small, timeout, cancel);
+        try
+        {
+            return await kept.SendAsync(request, small, timeout, cancel);
+        }
+        catch (HttpRequestException lost) when (small is not null && IsSafe(request.Method) && !kept.HasResponded)
+        {
+            return await (await ReconnectAsync(lost, cancel)).SendAsync(request, small, timeout, cancel);
+        }
     }
 
     protected override Task<HttpResponseMessage> SendAsync(
@@ -51,11 +60,28 @@ sealed class Http1Client(Func<CancellationToken, Task<Stream?>> connect, TimeSpa
         base.Dispose(disposing);
     }
 
-    async Task<Stream> ConnectAsync(CancellationToken cancel)
+    static bool IsSafe(HttpMethod method)
+        => method == HttpMethod.Get || method == HttpMethod.Head || method == HttpMethod.Options;
+
+    /// <summary>The request may have crashed the server, so it must not count as unsent and go on to the next one.
+    /// </summary>
+    async Task<Http1Connection> ReconnectAsync(HttpRequestException lost, CancellationToken cancel)
     {
         try
         {
-            return await connect(cancel) ?? throw new IOException("its port accepts no connection");
+            return await ConnectAsync(cancel);
+        }
+        catch (HttpRequestException)
+        {
+            throw lost;
+        }
+    }
+
+    async Task<Http1Connection> ConnectAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return new(await connect(cancel) ?? throw new IOException("its port accepts no connection"), Return, time);
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException
             || (e is OperationCanceledException && !cancel.IsCancellationRequested))

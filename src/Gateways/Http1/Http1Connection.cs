@@ -30,10 +30,14 @@ sealed class Http1Connection : IDisposable
 
     enum Response { Awaited, Started, Ended }
 
+    /// <summary>Whether any byte of the latest response has arrived.</summary>
+    public bool HasResponded => _input.HasReceived;
+
     /// <summary>Starts the next read already, which reveals it if the server closes the connection.</summary>
     public void Sleep(TimeSpan timeout)
     {
         SetTimer(timeout);
+        _input.HasReceived = false;
         _idleRead = ReadWhileIdleAsync();
     }
 
@@ -129,6 +133,9 @@ sealed class Http1Connection : IDisposable
             SetTimer(Timeout.InfiniteTimeSpan);
         }
         content.IsDelayed = _input.IsEmpty && head.Length is null && !head.IsUpgrade;
+        content.HasTrailers = head.HasTrailers;
+        content.ExpectedBytes = head.Length
+            ?? (head.IsChunked && _input.Buffered.EndsWith("0\r\n\r\n"u8) ? _input.Buffered.Length : null);
         content.Body = new ResponseStream(this, head, _input, _stream);
         return head.Message;
     }

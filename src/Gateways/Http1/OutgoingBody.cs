@@ -3,7 +3,7 @@ using System.Text.Unicode;
 
 namespace QuilActors.Gateways.Http1;
 
-/// <summary>Sends the body of a request, each write at once.</summary>
+/// <summary>Sends the body of a message, each write at once.</summary>
 sealed class OutgoingBody(Stream connection, bool isChunked) : AsyncStream
 {
     const int FramingBytesMax = 12;
@@ -20,8 +20,10 @@ sealed class OutgoingBody(Stream connection, bool isChunked) : AsyncStream
         => buffer.IsEmpty ? default
             : isChunked ? SendChunkAsync(buffer, cancellationToken) : SendAsync(buffer, cancellationToken);
 
-    public ValueTask EndAsync(CancellationToken cancel)
-        => isChunked && !IsBroken ? SendChunkAsync(default, cancel) : default;
+    /// <param name="trailers">Their lines, each with its ending.</param>
+    public ValueTask EndAsync(CancellationToken cancel, string trailers = "")
+        => isChunked && !IsBroken
+            ? SendAsync(HeaderEncoding.Instance.GetBytes($"0\r\n{trailers}\r\n"), cancel) : default;
 
     async ValueTask SendChunkAsync(ReadOnlyMemory<byte> data, CancellationToken cancel)
     {

@@ -10,6 +10,11 @@ sealed class ReadBuffer(Stream stream)
 
     public bool IsEmpty => _start == _end;
 
+    public ReadOnlySpan<byte> Buffered => _bytes.AsSpan(_start.._end);
+
+    /// <summary>Whether the buffer has got any bytes since this was last cleared.</summary>
+    public bool HasReceived { get; set; }
+
     public static HttpIOException Invalid(string what)
         => new(HttpRequestError.InvalidResponse, $"the response is not valid HTTP/1.1: {what}");
 
@@ -50,6 +55,7 @@ sealed class ReadBuffer(Stream stream)
             Array.Resize(ref _bytes, _end < LineBytesMax ? 2 * _end : throw Invalid($"a line exceeds {_end} bytes"));
         var count = await stream.ReadAsync(_bytes.AsMemory(_end), cancel);
         _end += count;
+        HasReceived |= count > 0;
         return count > 0;
     }
 }

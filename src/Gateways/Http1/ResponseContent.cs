@@ -12,6 +12,12 @@ sealed class ResponseContent : HttpContent
     /// then send the head on by itself.</summary>
     public bool IsDelayed { get; set; }
 
+    /// <summary>Whether trailers may follow the body, and are passed on.</summary>
+    public bool HasTrailers { get; set; }
+
+    /// <summary>The declared length, or an estimate if all chunks came with the head; otherwise null.</summary>
+    public long? ExpectedBytes { get; set; }
+
     protected override Task<Stream> CreateContentReadStreamAsync() => Task.FromResult(Body);
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context)

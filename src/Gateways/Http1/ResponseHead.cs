@@ -28,6 +28,10 @@ sealed class ResponseHead(HttpRequestMessage request, HttpContent content)
     public bool KeepsAlive => !_closes && (IsChunked || Length is not null) && request.Method != HttpMethod.Head
         && Message.StatusCode != HttpStatusCode.ResetContent;
 
+    /// <summary>Others must be announced, since a proxy chooses its framing before they arrive.</summary>
+    public bool HasTrailers => IsChunked && (Grpc.IsCall(request) ? !Grpc.IsTrailersOnly(Message)
+        : Message.Headers.NonValidated.Contains("Trailer"));
+
     bool HasNoBody => request.Method == HttpMethod.Head || IsEmpty || Message.StatusCode == HttpStatusCode.NotModified;
 
     bool IsEmpty => Message.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.ResetContent;
@@ -44,10 +48,29 @@ sealed class ResponseHead(HttpRequestMessage request, HttpContent content)
                 return true;
             else
                 ReadField(line);
-            if ((_bytes += line.Length) > BytesMax)
-                throw ReadBuffer.Invalid($"its headers exceed {BytesMax} bytes");
+            Count(line);
         }
         return false;
+    }
+
+    /// <summary>Leaves out a field that must not be a trailer, such as Content-Length.</summary>
+    /// <exception cref="HttpIOException">It is malformed, or too large together with the head.</exception>
+    public void ReadTrailer(ReadOnlySpan<byte> line)
+    {
+        Count(line);
+        var name = NameOf(line);
+        Message.TrailingHeaders.TryAddWithoutValidation(
+            Encoding.Latin1.GetString(name), HeaderEncoding.Decode(line[(name.Length + 1)..].Trim(" \t"u8)));
+    }
+
+    static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> line)
+        => line.IndexOf((byte)':') is > 0 and var colon ? line[..colon]
+            : throw ReadBuffer.Invalid("a header has no name");
+
+    void Count(ReadOnlySpan<byte> line)
+    {
+        if ((_bytes += line.Length) > BytesMax)
+            throw ReadBuffer.Invalid($"its headers exceed {BytesMax} bytes");
     }
 
     void ReadStatus(ReadOnlySpan<byte> line)
@@ -63,9 +86,8 @@ sealed class ResponseHead(HttpRequestMessage request, HttpContent content)
 
     void ReadField(ReadOnlySpan<byte> line)
     {
-        var colon = line.IndexOf((byte)':');
-        var name = colon > 0 ? line[..colon] : throw ReadBuffer.Invalid("a header has no name");
-        var bytes = line[(colon + 1)..].Trim(" \t"u8);
+        var name = NameOf(line);
+        var bytes = line[(name.Length + 1)..].Trim(" \t"u8);
         var value = HeaderEncoding.Decode(bytes);
         if (Ascii.EqualsIgnoreCase(name, "content-length"u8) && !ReadLength(value))
             return;

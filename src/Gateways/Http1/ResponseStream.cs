@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace QuilActors.Gateways.Http1;
 
-/// <summary>The body of a response, or both directions of an upgraded connection. Trailers are dropped. Disposing it
-/// before its end closes the connection.</summary>
+/// <summary>The body of a response, or both directions of an upgraded connection. Disposing it before its end closes
+/// the connection.</summary>
 sealed class ResponseStream(Http1Connection connection, ResponseHead head, ReadBuffer input, Stream output)
     : AsyncStream
 {
@@ -61,6 +61,8 @@ sealed class ResponseStream(Http1Connection connection, ResponseHead head, ReadB
     {
         if (_next == Line.ChunkSize)
             _bytesLeft = SizeOf(line);
+        else if (_next == Line.Trailer && !line.IsEmpty && head.HasTrailers)
+            head.ReadTrailer(line);
         _next = _next switch
         {
             Line.ChunkSize => _bytesLeft > 0 ? Line.ChunkEnd : Line.Trailer,

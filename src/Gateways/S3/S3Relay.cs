@@ -151,7 +151,10 @@ sealed class S3Relay(
     {
         var body = ClientBody.Attach(http, SilenceMax);
         if (http.Request.ContentLength is not { } length || length > SmallMax)
+        {
+            body.MayPause = IsForApp(http) && Grpc.IsCall(http.Request);
             return body;
+        }
         // Read even an empty body: the client may be waiting for 100 Continue.
         var small = new byte[length + 1];
         var count = await body.ReadAtLeastAsync(small, small.Length, false, http.RequestAborted);

@@ -184,11 +184,41 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
             var all = _app.Http.Hosts.Union(targets.Select(static one => one.Host));
             SetHttp("services", _app.Http with { Hosts = [.. all], Targets = targets });
         }
+        if (section.Has("redirects") && ReadRedirects(section) is { Count: > 0 } redirects)
+        {
+            var all = _app.Http.Hosts.Union(redirects.Keys);
+            SetHttp("redirects", _app.Http with { Hosts = [.. all], Redirects = redirects });
+        }
+        if (section.Has("affinity"))
+            SetHttp("affinity", _app.Http with { Affinity = ReadAffinity(section) });
+        if (section.BoolOrNull("compress") is { } compresses)
+            SetHttp("compress", _app.Http with { IsUncompressed = compresses ? null : true });
         if (section.TextListOrNull("routes") is { } routes)
             SetHttp("routes", _app.Http with { Routes = routes });
         // The client applies it, since only that knows the ports of the Compose file.
         if (section.TextOrNull("service") is not null && _app.Process is not { IsCompose: true })
             section.Reject("names the web service of a Compose file, but this deploy uses none", "service");
+    }
+
+    static AffinityKind? ReadAffinity(HoconReader http) => http.Text("affinity").Trim().ToLowerInvariant() switch
+    {
+        "off" or "false" or "no" => null,
+        "on" or "true" or "yes" => AffinityKind.Cookie,
+        "ip" => AffinityKind.Address,
+        _ => http.OneOf<AffinityKind>("affinity"),
+    };
+
+    static Dictionary<string, string> ReadRedirects(HoconReader http)
+    {
+        var (section, redirects) = (http.Child("redirects"), new Dictionary<string, string>());
+        foreach (var (host, target) in http.TextEntries("redirects"))
+        {
+            if (target == "" || !host.Contains('.'))
+                section.Reject("must be like `\"www.shop.example\" = shop.example`, with quotes", host);
+            else if (!redirects.TryAdd(HostPatterns.Normalize(host), HostRedirects.TargetOf(target)))
+                section.Reject("is listed twice; remove one", host);
+        }
+        return redirects;
     }
 
     static List<HostTarget> ReadHostTargets(HoconReader http)

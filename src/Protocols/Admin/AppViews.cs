@@ -25,6 +25,15 @@ sealed record AppView(
     /// <summary>The host names that were added beside those of app.conf.</summary>
     public IReadOnlyList<string>? Domains { get; init; }
 
+    /// <summary>The host name or URL to which some of its hosts and domains are redirected.</summary>
+    public IReadOnlyDictionary<string, string>? Redirects { get; init; }
+
+    /// <summary>True while visitors get the maintenance page.</summary>
+    public bool? IsInMaintenance { get; init; }
+
+    /// <summary>The pages of its own: error, maintenance or both.</summary>
+    public IReadOnlyList<string>? Pages { get; init; }
+
     /// <summary>True if visitors need a password.</summary>
     public bool? HasPassword { get; init; }
 
@@ -92,7 +101,14 @@ sealed record AppSettingsView(
     string? Main, string? Site, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes,
     IReadOnlyDictionary<string, string> Vars, IReadOnlyList<AppBindingView> Bindings,
     IReadOnlyList<AppTriggerView> Triggers, IReadOnlyList<string> Outbound, AppLimitsView Limits, bool HasReceipts,
-    int? Runtime = null, string? Engine = null, AppProcessView? Process = null);
+    int? Runtime = null, string? Engine = null, AppProcessView? Process = null)
+{
+    /// <summary>cookie or address; absent if a visitor's requests may go to any instance.</summary>
+    public string? Affinity { get; init; }
+
+    /// <summary>True if the node does not compress its responses.</summary>
+    public bool? IsUncompressed { get; init; }
+}
 
 /// <param name="Kind">bucket, queue, topic, graph, key or actor.</param>
 sealed record AppBindingView(string Name, string Kind, string Target, string Prefix, bool CanWrite);

@@ -14,6 +14,13 @@ static class AppBuildRoutes
 
     public static readonly RouteParameter Build = new("build", "The build's number.");
     public static readonly RouteParameter Domain = new("domain", "A host name, or a URL that has it.");
+
+    public static readonly RouteParameter Page = new("page", "The occasion for which it is shown.")
+    { Values = [AppPages.Error, AppPages.Maintenance] };
+
+    public static readonly RouteParameter RedirectTo = new(
+        "redirectTo", "A host name or URL to which the domain is redirected, instead of serving the app.");
+
     public static readonly NumberParameter After = new("after", "`next` of the previous page.", 0, int.MaxValue, 0);
 
     public static readonly RouteParameter Flag = new(
@@ -90,11 +97,35 @@ static class AppBuildRoutes
 
     public static readonly AdminRoute<AppChangeView> AddDomain = new(
         "PUT apps/{app}/domains/{domain}", "Serve an app under a further host name", AppViewJson.Default)
-    { Commands = "quil app domain add", Parameters = [AppRoutes.App, Domain], IsLongRunning = true };
+    { Commands = "quil app domain add", Parameters = [AppRoutes.App, Domain, RedirectTo], IsLongRunning = true };
 
     public static readonly AdminRoute<AppChangeView> RemoveDomain = new(
         "DELETE apps/{app}/domains/{domain}", "Remove a host name that was added", AppViewJson.Default)
     { Commands = "quil app domain rm", Parameters = [AppRoutes.App, Domain], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> BeginMaintenance = new(
+        "PUT apps/{app}/maintenance", "Show visitors a maintenance page, while the app runs on", AppViewJson.Default)
+    { Commands = "quil app maintenance on", Parameters = [AppRoutes.App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppChangeView> EndMaintenance = new(
+        "DELETE apps/{app}/maintenance", "Let visitors reach an app again", AppViewJson.Default)
+    { Commands = "quil app maintenance off", Parameters = [AppRoutes.App], IsLongRunning = true };
+
+    public static readonly AdminRoute<AppPageRequest, AppChangeView> SetPage = new(
+        "POST apps/{app}/pages/{page}", "Replace an app's error or maintenance page",
+        BuildViewJson.Default, AppViewJson.Default)
+    {
+        Commands = "quil app page set",
+        Parameters = [AppRoutes.App, Page],
+        // JSON may escape each character.
+        RequestBytesMax = 7 * AppPages.BytesMax,
+        RequiredFields = ["html"],
+        IsLongRunning = true,
+    };
+
+    public static readonly AdminRoute<AppChangeView> RemovePage = new(
+        "DELETE apps/{app}/pages/{page}", "Return to the node's error or maintenance page", AppViewJson.Default)
+    { Commands = "quil app page rm", Parameters = [AppRoutes.App, Page], IsLongRunning = true };
 
     public static readonly AdminRoute<PasswordView> NewPassword = new(
         "POST apps/{app}/password", "Put an app behind a new password", BuildViewJson.Default)

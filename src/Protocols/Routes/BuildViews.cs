@@ -66,6 +66,9 @@ sealed record SourceView(
 /// <summary>Secrets to add or replace.</summary>
 sealed record SecretsRequest(Dictionary<string, string> Values);
 
+/// <summary>A page that any visitor may get, also of a private app.</summary>
+sealed record AppPageRequest(string Html);
+
 /// <summary>An app's password, which is not shown again. Any user name goes with it.</summary>
 sealed record PasswordView(string Password);
 
@@ -78,5 +81,6 @@ sealed record PasswordView(string Password);
 [JsonSerializable(typeof(SourceChange))]
 [JsonSerializable(typeof(AccessChange))]
 [JsonSerializable(typeof(SecretsRequest))]
+[JsonSerializable(typeof(AppPageRequest))]
 [JsonSerializable(typeof(PasswordView))]
 sealed partial class BuildViewJson : JsonSerializerContext;

@@ -42,6 +42,17 @@ public sealed class AppConfTests
     }
 
     [Fact]
+    public void Redirects_claim_their_hosts_and_the_settings_of_the_proxy_are_read()
+    {
+        var http = Parse("http { redirects { \"WWW.a.example\" = A.example }, hosts = [\"*.a.example\", a.example] }\n"
+            + "http { affinity = on, compress = off }",
+            new() { Name = "shop", Process = new() { Web = "serve" } }).Http;
+        Assert.Equal(["*.a.example", "a.example", "www.a.example"], http.Hosts);
+        Assert.Equal(new("www.a.example", "a.example"), Assert.Single(http.Redirects!));
+        Assert.Equal((AffinityKind.Cookie, true), (http.Affinity, http.IsUncompressed));
+    }
+
+    [Fact]
     public void An_app_is_private_by_default() => Assert.False(Parse(Minimal + "http.hosts = a.example").Http.IsPublic);
 
     [Theory]
@@ -58,6 +69,10 @@ public sealed class AppConfTests
     }
 
     [Theory]
+    [InlineData("http.redirects { www.a.example = a.example }", "with quotes")]
+    [InlineData("http.redirects { \"a.example\" = a.example }", "form a loop")]
+    [InlineData("http.affinity = sticky", "cookie, address")]
+    [InlineData("http.affinity = cookie", "no web process")]
     [InlineData("trigers = []", "did you mean \"triggers\"?")]
     [InlineData("public = true", "did you mean \"http.public\"?")]
     [InlineData("bindings.A { bucket = photos, wirte = true }", "did you mean \"write\"?")]

@@ -22,6 +22,8 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
     GuestMessage _event;
     CallOutcome _outcome;
     int? _runtime;
+    bool _isInMaintenance;
+    Dictionary<string, string>? _pages, _redirects;
     string _output = "{\"status\":200}\ncode";
 
     public async Task InitializeAsync()
@@ -117,6 +119,56 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
         Assert.Equal("404 NoSuchApp", await AskAsync("GET /"));
         _apps.IsComplete = false;
         Assert.Equal("503 Unavailable", await AskAsync("GET /"));
+    }
+
+    [Fact]
+    public async Task A_browser_gets_a_page_which_is_the_apps_own_only_for_an_outage()
+    {
+        Deploy(isDisabled: true);
+        Assert.Matches("(?s)^503 text/html.*Temporarily unavailable(?!.*quil)", await VisitAsync("/"));
+        _pages = new() { [AppPages.Error] = "<p>sorry" };
+        Deploy(isDisabled: true);
+        Assert.Equal("503 text/html <p>sorry", await VisitAsync("/"));
+        Assert.StartsWith("503 application/json", await VisitAsync("/", "application/json, text/html"));
+
+        Deploy();
+        _outcome = CallOutcome.Trap;
+        Assert.Equal("500 text/html <p>sorry", await VisitAsync("/api/a"));
+        _apps.Remove("shop");
+        Assert.Matches("(?s)^404 text/html.*&#39;shop.localhost&#39;", await VisitAsync("/"));
+    }
+
+    [Fact]
+    public async Task In_maintenance_mode_neither_files_nor_code_are_served()
+    {
+        _pages = new() { [AppPages.Error] = "<p>sorry" };
+        _isInMaintenance = true;
+        Deploy();
+        Assert.Matches("(?s)^503 text/html.*Down for maintenance", await VisitAsync("/"));
+        _pages[AppPages.Maintenance] = "<p>soon";
+        Assert.Equal("503 text/html <p>soon", await VisitAsync("/"));
+        Assert.Equal("503 Maintenance", await AskAsync("POST /api/a"));
+    }
+
+    [Fact]
+    public async Task A_redirect_keeps_the_method_the_path_and_the_query()
+    {
+        _redirects = new() { ["shop.localhost"] = "shop.example" };
+        Deploy();
+        using var response = await SendAsync("POST //a%2Fb?c=%20");
+        Assert.Equal((HttpStatusCode.PermanentRedirect, "http://shop.example//a%2Fb?c=%20"),
+            (response.StatusCode, response.Headers.Location!.OriginalString));
+    }
+
+    [Fact]
+    public async Task A_long_text_of_the_code_is_compressed()
+    {
+        var page = new string('a', 2_000);
+        _output = """{"status":200,"headers":[["content-type","text/html"]]}""" + $"\n{page}";
+        using var response = await SendAsync("GET /api/a", null, "Accept-Encoding: gzip");
+        using var text = new StreamReader(
+            new GZipStream(await response.Content.ReadAsStreamAsync(), CompressionMode.Decompress));
+        Assert.Equal(page, await text.ReadToEndAsync());
     }
 
     [Theory]
@@ -237,6 +289,10 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
         Serial = 1,
         Version = 1,
         IsDisabled = isDisabled,
+        IsInMaintenance = _isInMaintenance,
+        Pages = _pages,
+        Domains = [.. _redirects?.Keys.AsEnumerable() ?? []],
+        Redirects = _redirects,
         EarlierSites = [new(new(), long.MaxValue, null)],
         User = IAppObjects.Root,
         Manifest = new()
@@ -264,6 +320,13 @@ public sealed class AppGatewayTests : IAsyncLifetime, ISiteFiles
         foreach (var header in headers.Append("Host: shop.localhost").Select(text => text.Split(": ", 2)))
             request.Headers.Add(header[0], header[1]);
         return await Client.SendAsync(request);
+    }
+
+    async Task<string> VisitAsync(string path, string accepted = "text/html, */*")
+    {
+        using var response = await SendAsync($"GET {path}", null, $"Accept: {accepted}");
+        return $"{(int)response.StatusCode} {response.Content.Headers.ContentType!.MediaType} "
+            + await response.Content.ReadAsStringAsync();
     }
 
     /// <summary>The status, and then the node's error code or else the body.</summary>

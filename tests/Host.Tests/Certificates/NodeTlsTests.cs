@@ -221,6 +221,17 @@ public sealed class NodeTlsTests : IAsyncLifetime
         return stream.RemoteCertificate!.GetSerialNumberString();
     }
 
+    [Fact]
+    public async Task A_wildcard_that_no_certificate_covers_is_reported_unless_only_the_local_CA_is_used()
+    {
+        var manifest = new AppManifest { Name = "blog", Http = new(true, ["*.blog.test"], []) };
+        _apps.Set(new() { Serial = 2, Version = 1, Manifest = manifest, User = AccessKeyOwner.Root("") });
+        var (local, automatic) = (await StartAsync(), await StartAsync(Acme("https://127.0.0.1:1/dir")));
+
+        Assert.Equal([false, true], new[] { local, automatic }.Select(
+            node => node.Tls.IssuesAt(_table.GetUtcNow(), []).Any(issue => issue.Message.Contains("*.blog.test"))));
+    }
+
     static Task EchoAsync(HttpContext http) => http.Response.WriteAsync($"{http.Request.Method} "
         + $"{http.Request.Headers["X-Forwarded-Proto"]} {http.Request.Path}{http.Request.QueryString}");
 

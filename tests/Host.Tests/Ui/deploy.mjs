@@ -99,6 +99,10 @@ await withBrowser(async newPage => {
   await tab("Settings");
   await act("Add a domain", { Domain: `https://www.${app}.test/` });
   await see("Domains", new RegExp(`^www.${app}.test$`));
+  await act("Add a domain", { "Domain": `*.${app}.test`, "Redirect to": `www.${app}.test` });
+  await see("Domains", `Redirects to www.${app}.test`);
+  await act("Replace: Error page", { HTML: "<p>Sorry" });
+  await see("Outages", "Your own");
   await tab("Deploys");
   await act("Roll back: version 1");
   await see(deploy("version 1"), /^Live$/);

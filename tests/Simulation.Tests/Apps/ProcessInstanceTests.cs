@@ -61,6 +61,36 @@ public sealed class ProcessInstanceTests : ProcessTest
     }
 
     [Fact]
+    public void Affinity_leads_every_node_to_the_same_instance_however_busy_that_is()
+    {
+        var started = 0;
+        Processes.Programs["serve"] = process =>
+        {
+            var name = $"{++started}";
+            return process.ServeAsync(async _ =>
+            {
+                await process.SleepAsync(1);
+                return name;
+            });
+        };
+        RollOut(Deploy(Web));
+        Net.Call(Scale(6)).Open();
+        Net.Run(2);
+
+        Assert.Equal(6, Enumerable.Range(1, 6).Select(number => Assert.Single(Reached(new(number, null)))).Distinct()
+            .Count());
+        Assert.Single(Reached(new(null, "192.0.2.1")));
+        Assert.Equal(6, Reached(new(7, null)).Count);
+
+        HashSet<string> Reached(Affinity affinity) =>
+        [
+            .. Net.Await(() => Task.WhenAll(Enumerable.Range(0, 18).Select(
+                turn => Processes.RequestAsync(World.Nodes[turn % 3], App, affinity: affinity))))
+                .Select(one => one.Text),
+        ];
+    }
+
+    [Fact]
     public void A_request_that_waits_for_an_instance_does_not_pass_a_new_password()
     {
         RollOut(Deploy(Web with { Idle = TimeSpan.FromSeconds(3) }));

@@ -9,7 +9,8 @@ interface IProcessRouter
 {
     /// <summary>Takes a ready web instance of this node, without waiting. A forwarded request uses only this.</summary>
     /// <param name="service">Takes this service of the app's stack instead, whatever the state of the others.</param>
-    IInstanceUse? TryEnter(DeployedApp app, string? service = null);
+    /// <param name="instance">The number of the instance to take if it is ready.</param>
+    IInstanceUse? TryEnter(DeployedApp app, string? service = null, int? instance = null);
 
     /// <summary>The app's database, if this node is its primary and is replicating it.</summary>
     IDatabaseSession? FindDatabase(DeployedApp app);
@@ -20,7 +21,8 @@ interface IProcessRouter
     /// <exception cref="Refusal">No instance became ready (<see cref="Refusal.Unavailable"/>), or too many requests
     /// wait (<see cref="Refusal.OverLimit"/>). The message is not for anonymous clients.</exception>
     ValueTask<ProcessRoute> RouteAsync(
-        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null);
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null,
+        Affinity? affinity = null);
 }
 
 /// <summary>Keeps an instance from sleeping, and delays its stop, until it is disposed.</summary>
@@ -39,6 +41,9 @@ sealed record ProcessRoute(IInstanceUse? Local, Bytes32 Member)
 {
     /// <summary>When the request stops waiting, by the monotonic clock; null if it has not waited yet.</summary>
     public TimeSpan? Deadline { get; init; }
+
+    /// <summary>The number of the instance that an <see cref="Affinity"/> has chosen.</summary>
+    public int? Instance { get; init; }
 }
 
 /// <summary>The operations on process apps that involve the members' instances. Failures are a <see cref="Refusal"/>.

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Apps;
 
 /// <summary>Routes a request to the least busy instance on this node. If there is none, or it is busy, all instances
-/// take turns.</summary>
+/// take turns. An <see cref="Affinity"/> chooses regardless of the load.</summary>
 sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps, IMachines members) : IProcessRouter
 {
     /// <summary>An instance with this many open requests is busy.</summary>
@@ -24,25 +24,31 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
     /// <summary>Without a health check, nothing shows when a service has opened all its ports.</summary>
     static readonly TimeSpan ServiceListenMax = TimeSpan.FromSeconds(30);
 
-    public IInstanceUse? TryEnter(DeployedApp app, string? service = null)
-        => service is null ? EndpointOf(apps.Of(app))?.TryEnter() : TryEnterService(apps.Of(app), service);
+    public IInstanceUse? TryEnter(DeployedApp app, string? service = null, int? instance = null)
+        => service is null ? EndpointOf(apps.Of(app), instance)?.TryEnter() : TryEnterService(apps.Of(app), service);
 
     public IDatabaseSession? FindDatabase(DeployedApp app) => apps.Of(app).Database.Shared;
 
     public ValueTask<ProcessRoute> RouteAsync(
-        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null)
-        => failed is null && TryRoute(apps.Of(app), service, null) is { } route ? new(route)
-            : new(WaitAsync(app, service, failed, cancel));
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null,
+        Affinity? affinity = null)
+        => failed is null && TryRoute(apps.Of(app), service, null, affinity) is { } route ? new(route)
+            : new(WaitAsync(app, service, failed, affinity, cancel));
 
     /// <summary>An unchanged web service also answers between two instances, and while the next starts.</summary>
-    WebEndpoint? EndpointOf(LocalApp app)
+    /// <param name="preferred">The number of an instance.</param>
+    WebEndpoint? EndpointOf(LocalApp app, int? preferred = null)
     {
         var live = app.Current?.Plan?.Live;
         WebEndpoint? best = null;
         foreach (var instance in app.Instances)
         {
-            if (instance is { Endpoint: { IsOpen: true } endpoint, Goal: InstanceGoal.Run }
-                && instance.Assigned.Generation == live && (best is null || endpoint.OpenRequests < best.OpenRequests))
+            if (instance is not { Endpoint: { IsOpen: true } endpoint, Goal: InstanceGoal.Run }
+                || instance.Assigned.Generation != live)
+                continue;
+            if (instance.Assigned.Number == preferred)
+                return endpoint;
+            if (best is null || endpoint.OpenRequests < best.OpenRequests)
                 best = endpoint;
         }
         return best ?? (app.Stack?.Endpoint is { } kept && app.KeepsStack(members.Self) ? kept : null);
@@ -76,8 +82,22 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         return new(link, current.Version, status.State == ServiceState.Starting || age < ServiceListenMax, awake);
     }
 
-    ProcessRoute? TryRoute(LocalApp app, string? service, Bytes32? avoided)
-        => service is null ? TryRouteToWeb(app, avoided) : TryRouteToService(app, service);
+    ProcessRoute? TryRoute(LocalApp app, string? service, Bytes32? avoided, Affinity? affinity)
+        => service is not null ? TryRouteToService(app, service)
+            : (affinity is null ? null : TryRouteByAffinity(app, avoided, affinity)) ?? TryRouteToWeb(app, avoided);
+
+    ProcessRoute? TryRouteByAffinity(LocalApp app, Bytes32? avoided, Affinity affinity)
+    {
+        if (affinity.Choose([.. Reachable(app, avoided, EndpointOf(app))], app.NextTurn)
+            is not { Member: { } member, Number: var number })
+            return null;
+        var use = member == members.Self ? EndpointOf(app, number)?.TryEnter() : null;
+        return use is null && member == members.Self ? null : new(use, member) { Instance = number };
+    }
+
+    IEnumerable<AppInstance> Reachable(LocalApp app, Bytes32? avoided, WebEndpoint? local)
+        => app.Current?.Plan?.Serving().Where(one => one.Member is { } key && key != avoided
+            && (key == members.Self ? local is not null : members.IsConnected(key))) ?? [];
 
     ProcessRoute? TryRouteToService(LocalApp app, string service)
     {
@@ -91,15 +111,13 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         var local = avoided == members.Self ? null : EndpointOf(app);
         if (local is { OpenRequests: < BusyRequests } && local.TryEnter() is { } use)
             return new(use, members.Self);
-        var ready = app.Current?.Plan?.Serving().Select(one => one.Member!.Value)
-            .Where(key => key == members.Self ? local is not null : key != avoided && members.IsConnected(key))
-            .ToArray();
-        var next = ready is null or [] ? members.Self : ready[app.NextTurn() % ready.Length];
+        var ready = Reachable(app, avoided, local).ToArray();
+        var next = ready is [] ? members.Self : ready[app.NextTurn() % ready.Length].Member!.Value;
         return next != members.Self ? new(null, next) : local?.TryEnter() is { } busy ? new(busy, next) : null;
     }
 
     async Task<ProcessRoute> WaitAsync(
-        DeployedApp asked, string? service, ProcessRoute? failed, CancellationToken cancel)
+        DeployedApp asked, string? service, ProcessRoute? failed, Affinity? affinity, CancellationToken cancel)
     {
         var app = apps.Of(asked);
         var deadline = failed?.Deadline ?? app.Changes.Now + ProcessRules.StartMax;
@@ -107,14 +125,14 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         {
             if (app.CountWaiting(1) > ProcessRules.WaitingRequestsMax)
                 throw new Refusal(Refusal.OverLimit, $"{ProcessRules.WaitingRequestsMax} requests are waiting");
-            var route = failed is { Deadline: null } ? TryRoute(app, service, failed.Member) : null;
+            var route = failed is { Deadline: null } ? TryRoute(app, service, failed.Member, affinity) : null;
             if (route is null && failed is not null)
                 await system.Delay(RetryPause);
             while (route is null)
             {
                 cancel.ThrowIfCancellationRequested();
                 await app.Changes.UntilAsync(
-                    () => (route = Poll(app, asked, service, failed, deadline)) is not null, Recheck);
+                    () => (route = Poll(app, asked, service, failed, affinity, deadline)) is not null, Recheck);
             }
             return route with { Deadline = deadline };
         }
@@ -124,7 +142,8 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         }
     }
 
-    ProcessRoute? Poll(LocalApp app, DeployedApp asked, string? service, ProcessRoute? failed, TimeSpan deadline)
+    ProcessRoute? Poll(
+        LocalApp app, DeployedApp asked, string? service, ProcessRoute? failed, Affinity? affinity, TimeSpan deadline)
     {
         var (current, left) = (app.Current, deadline - app.Changes.Now);
         // The request was admitted under the settings of its arrival.
@@ -136,7 +155,7 @@ sealed class ProcessRouter(ActorSystem system, TableClient table, LocalApps apps
         var target = service ?? current.Manifest.Process?.Stack?.Web?.Service;
         if (current.Plan?.IsDisabled(target) == true)
             throw Unavailable($"{target} is disabled; `quil app enable {app.Name} --service {target}` starts it");
-        if ((TryRoute(app, service, failed?.Member) ?? TryRoute(app, service, null)) is { } route)
+        if ((TryRoute(app, service, failed?.Member, affinity) ?? TryRoute(app, service, null, affinity)) is { } route)
             return route;
         if (ProcessRules.Outage(current, needsWeb: service is null) is { } outage)
             throw Unavailable(outage);

@@ -55,9 +55,11 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             RequestNotes.Of(http)?.App = app;
             if (app.Manifest.Function is { UrlCreatedAt: null })
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
-            if (app.IsDisabled)
-                throw new AppHttpError(503, "AppDisabled", $"the app is disabled; see `quil app enable {app.Name}`");
-            if (app.Manifest.Process is null || app.Manifest is { Process.HasWeb: false, Site: not null })
+            if (HostRedirects.Find(app, host) is { } target)
+                Redirect(http, target);
+            else if (app.IsInMaintenance || app.IsDisabled)
+                await AppHttpError.Closed(app).SendAsync(http, app);
+            else if (app.Manifest.Process is null || app.Manifest is { Process.HasWeb: false, Site: not null })
                 await ServeAsync(http, app, host);
             else
                 isProxied = await ServeProcessAsync(http, app, host);
@@ -69,7 +71,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         catch (Exception exception)
         {
             error = AppHttpError.From(exception) ?? Report(http, exception);
-            await error.SendAsync(http);
+            await error.SendAsync(http, app);
         }
         if (body is not null)
             await body.FinishAsync();
@@ -86,10 +88,21 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         }
     }
 
+    static void Redirect(HttpContext http, string target)
+    {
+        var port = new HostString(http.Request.Headers.Host.ToString()).Port;
+        var isSecure = ClientContext.PeerOf(http).IsSecure == true;
+        http.Response.Redirect(HostRedirects.LocationOf(target, isSecure, port, ProcessProxy.TargetOf(http)),
+            permanent: true, preserveMethod: true);
+        // Browsers would otherwise keep a mistake for ever.
+        http.Response.Headers.CacheControl = "private, max-age=3600";
+    }
+
     void Count(HttpContext http, TimeSpan duration)
     {
         var operation = http.Response.Headers.ContainsKey(AppHttpError.CodeHeader) ? "Refused"
-            : http.RequestAborted.IsCancellationRequested ? "Aborted" : "GetFile";
+            : http.RequestAborted.IsCancellationRequested ? "Aborted"
+            : http.Response.StatusCode == StatusCodes.Status308PermanentRedirect ? "Redirect" : "GetFile";
         Metrics?.Request("apps", operation, http.Response.StatusCode, duration.TotalSeconds);
     }
 
@@ -125,7 +138,10 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         WriteHead(http.Response, response, host);
         if (!isForSite || response is not { Status: 404, ContentLength: null or 0 }
             || !await sites.TryServeNotFoundAsync(http, app))
-            await ResponseBody.SendAsync(http, response.Body);
+        {
+            await ResponseBody.SendAsync(http, app.Manifest.Http.IsUncompressed == true ? response.Body
+                : ResponseCompression.Apply(http, response.Body));
+        }
     }
 
     /// <returns>Whether the process has responded, rather than the site or nobody.</returns>
@@ -162,7 +178,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         RequestNotes.Of(http)?.EndWait(result.Duration);
         if (!result.IsOk)
         {
-            await AppHttpError.Of(result.Outcome, app.Name, result.CallId).SendAsync(http);
+            await AppHttpError.Of(result.Outcome, app.Name, result.CallId).SendAsync(http, app);
             return null;
         }
         http.Response.Headers[AppHttpError.CallHeader] = result.CallId;

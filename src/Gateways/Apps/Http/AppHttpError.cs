@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json.Nodes;
+using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -18,6 +20,11 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
 
     public static AppHttpError Busy()
         => new(429, nameof(CallOutcome.TooManyRequests), "the app has too many requests in progress; try again");
+
+    /// <summary>For an app that is in maintenance mode or disabled.</summary>
+    public static AppHttpError Closed(DeployedApp app) => app.IsInMaintenance
+        ? new(503, ErrorPage.Maintenance, "the app is down for maintenance") { Header = ("Retry-After", "60") }
+        : new(503, "AppDisabled", $"the app is disabled; see `quil app enable {app.Name}`");
 
     public static AppHttpError Denied(string message) => new(403, Refusal.Denied, message);
 
@@ -70,7 +77,9 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
         },
     };
 
-    public async Task SendAsync(HttpContext http)
+    /// <summary>A browser gets a page, a gRPC client its status, and any other client JSON.</summary>
+    /// <param name="app">It may have pages of its own.</param>
+    public async Task SendAsync(HttpContext http, DeployedApp? app = null)
     {
         var response = http.Response;
         if (response.HasStarted)
@@ -79,9 +88,8 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
             http.Abort();
             return;
         }
-        var body = Answer.Utf8(new JsonObject { ["code"] = code, ["message"] = Message });
         response.Clear();
-        (response.StatusCode, response.ContentType, response.ContentLength) = (status, "application/json", body.Length);
+        response.StatusCode = status;
         response.Headers[CodeHeader] = code;
         response.Headers.CacheControl = "no-store";
         response.Headers.XContentTypeOptions = "nosniff";
@@ -89,6 +97,16 @@ sealed class AppHttpError(int status, string code, string message) : Exception(m
             response.Headers.RetryAfter = "1";
         if (Header is var (name, value))
             response.Headers[name] = value;
+        if (Grpc.IsCall(http.Request))
+        {
+            Grpc.WriteError(response, $"{code}: {Message}");
+            return;
+        }
+        var (type, body) = ErrorPage.IsWanted(http.Request)
+            ? ("text/html; charset=utf-8",
+                Encoding.UTF8.GetBytes(ErrorPage.Of(status, code, Message, http.TraceIdentifier, app)))
+            : ("application/json", Answer.Utf8(new JsonObject { ["code"] = code, ["message"] = Message }));
+        (response.ContentType, response.ContentLength) = (type, body.Length);
         await response.Body.WriteAsync(body);
     }
 }

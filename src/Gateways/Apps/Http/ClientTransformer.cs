@@ -14,6 +14,11 @@ namespace QuilActors.Gateways.Apps;
 /// <param name="isPublic">If false, the client's credentials are meant for the node, and are left out.</param>
 sealed class ClientTransformer(bool isPublic, AppHosts hosts, string host) : StreamingTransformer
 {
+    public required RoutedRequest Request { get; init; }
+
+    /// <summary>Null if the app has turned it off.</summary>
+    public ResponseCompression? Compression { get; init; }
+
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
         CancellationToken cancellationToken)
@@ -49,6 +54,16 @@ sealed class ClientTransformer(bool isPublic, AppHosts hosts, string host) : Str
         if (proxyResponse?.StatusCode == HttpStatusCode.MisdirectedRequest)
             httpContext.Response.Headers[AppHttpError.CallHeader] = "process";
         return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+    }
+
+    protected override void OnHead(HttpContext http, ResponseContent content)
+    {
+        if (Request is { Affinity: { Address: null } affinity, Instance: { } chosen } && chosen != affinity.Instance)
+        {
+            http.Response.Headers.Append(
+                HeaderNames.SetCookie, Affinity.CookieOf(chosen, ClientContext.PeerOf(http).IsSecure == true));
+        }
+        Compression?.Apply(http, content);
     }
 
     /// <param name="change">An empty result drops the value.</param>

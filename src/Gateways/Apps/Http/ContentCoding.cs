@@ -3,9 +3,11 @@ using Microsoft.Net.Http.Headers;
 
 namespace QuilActors.Gateways.Apps;
 
-/// <summary>Chooses and applies the compression of a static file (RFC 9110 section 12.5.3).</summary>
+/// <summary>Chooses and applies the compression of a response (RFC 9110 section 12.5.3).</summary>
 static class ContentCoding
 {
+    public const int FastLevel = 2;
+
     const string Brotli = "br", Gzip = "gzip";
 
     public static bool AppliesTo(SiteFile file) => file.Size > 0 && IsCompressible(file.ContentType)
@@ -26,20 +28,26 @@ static class ContentCoding
             => accepted.FirstOrDefault(one => one.Value.Equals(coding, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>For content that is compressed once and cached, which is worth a higher level.</summary>
-    public static byte[] Compress(string coding, byte[] content)
+    /// <param name="level">Content that is compressed once and cached is worth the default.</param>
+    public static byte[] Compress(string coding, ReadOnlySpan<byte> content, int level = 6)
     {
         using var output = new MemoryStream();
-        using (var compressor = Open(coding, output, level: 6))
+        using (var compressor = Open(coding, output, level))
             compressor.Write(content);
         return output.ToArray();
     }
 
-    public static Stream Open(string coding, Stream output, int level = 2) => coding == Brotli
-        ? new BrotliStream(output, new BrotliCompressionOptions { Quality = level }, leaveOpen: true)
-        : new GZipStream(output, new ZLibCompressionOptions { CompressionLevel = level }, leaveOpen: true);
+    /// <param name="windowBits">Brotli takes a few times the memory of its window.</param>
+    public static Stream Open(string coding, Stream output, int level = FastLevel, int windowBits = 22)
+        => coding == Brotli
+            ? new BrotliStream(
+                output, new BrotliCompressionOptions { Quality = level, WindowLog2 = windowBits }, leaveOpen: true)
+            : new GZipStream(output, new ZLibCompressionOptions { CompressionLevel = level }, leaveOpen: true);
 
-    static bool IsCompressible(string type) => type.Split(';')[0].Trim().ToLowerInvariant().Split('/', '+')
+    /// <summary>The parts of a media type, as in text, html.</summary>
+    public static string[] PartsOf(string type) => type.Split(';')[0].Trim().ToLowerInvariant().Split('/', '+');
+
+    public static bool IsCompressible(string type) => PartsOf(type)
         is ["text", ..] or [.., "json" or "xml" or "javascript" or "x-javascript" or "ecmascript" or "x-ndjson"
             or "yaml" or "x-yaml" or "toml" or "x-sh" or "wasm" or "ttf" or "x-font-ttf" or "otf" or "x-icon"
             or "vnd.microsoft.icon" or "vnd.apple.mpegurl"];

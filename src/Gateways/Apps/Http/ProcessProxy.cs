@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Http1;
 using QuilActors.Gateways.S3;
@@ -28,6 +29,7 @@ sealed class ProcessProxy : IDisposable
     static readonly Unchanged FromMember = new();
 
     readonly ServiceProvider _yarp = new ServiceCollection().AddLogging().AddHttpForwarder().BuildServiceProvider();
+    readonly ResponseCompression _compression = new();
     readonly IHttpForwarder _forwarder;
     readonly ProcessNetwork _network;
     readonly AppHosts _hosts;
@@ -35,18 +37,36 @@ sealed class ProcessProxy : IDisposable
     public ProcessProxy(ProcessNetwork network, AppHosts hosts)
         => (_network, _hosts, _forwarder) = (network, hosts, _yarp.GetRequiredService<IHttpForwarder>());
 
+    /// <summary>The raw path and query, which can be passed on as they are.</summary>
+    public static string TargetOf(HttpContext http) => S3Request.TargetOf(http) is var target
+        && RequestHead.IsValidTarget(target) ? target
+            : throw new BadHttpRequestException("the path has a character that must be percent-encoded");
+
     /// <summary>Serves a client that may use the app.</summary>
     /// <exception cref="AppHttpError">The app has not responded.</exception>
     public async Task ServeAsync(HttpContext http, DeployedApp app, string host)
     {
-        var target = S3Request.TargetOf(http);
-        if (!RequestHead.IsValidTarget(target))
-            throw new BadHttpRequestException("the path has a character that must be percent-encoded");
-        if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, target))
+        if (TriggerPaths.IsReserved(app.Manifest, http.Request.Method, TargetOf(http)))
             throw AppHttpError.Denied("this path receives the app's triggers, and cannot be requested");
-        var transformer = new ClientTransformer(app.Manifest.Http.IsPublic && app.PasswordHash is null, _hosts, host);
-        var request = new RoutedRequest(_network, app) { Target = app.Manifest.Http.TargetOf(host) };
-        request.Notes = RequestNotes.Of(http);
+        var request = new RoutedRequest(_network, app)
+        {
+            Target = app.Manifest.Http.TargetOf(host),
+            Affinity = app.Manifest.Http.Affinity switch
+            {
+                AffinityKind.Cookie => new(Affinity.ParseInstance(http.Request.Cookies[Affinity.CookieName]), null),
+                AffinityKind.Address => new(null, ClientContext.PeerOf(http).SourceIp ?? ""),
+                _ => null,
+            },
+            IsGrpc = Grpc.IsCall(http.Request),
+            Notes = RequestNotes.Of(http),
+        };
+        if (request.IsGrpc && http.Request.Body is ClientBody body)
+            body.MayPause = true;
+        var transformer = new ClientTransformer(app.Manifest.Http.IsPublic && app.PasswordHash is null, _hosts, host)
+        {
+            Request = request,
+            Compression = app.Manifest.Http.IsUncompressed == true ? null : _compression,
+        };
         if (await ForwardAsync(http, request, transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);
     }
@@ -66,8 +86,11 @@ sealed class ProcessProxy : IDisposable
         var request = new RoutedRequest(_network, app)
         {
             IsForwarded = true,
+            Instance = headers.Remove(RoutedRequest.InstanceHeader, out var number)
+                ? Affinity.ParseInstance(number) : null,
             Target = rest is [var target] ? ServiceTargets.Parse(target) : null,
             IsEvent = headers.ContainsKey(ProxyHeaders.Event),
+            IsGrpc = Grpc.IsCall(http.Request),
         };
         (await ForwardAsync(http, request, FromMember))?.WriteTo(http.Response);
     }

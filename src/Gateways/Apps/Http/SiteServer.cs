@@ -25,7 +25,7 @@ sealed class SiteServer(ISiteFiles files)
         if (app.EarlierSites.Count > 0 && SitePaths.FileOf(path) is { } name && SitePaths.IsFingerprinted(name)
             && await files.FindEarlierAsync(app, name, http.RequestAborted) is { } asset)
         {
-            await ServeAsync(http, asset);
+            await ServeAsync(http, app, asset);
             return true;
         }
         var fallback = app.Manifest.Site?.Fallback?.TrimStart('/');
@@ -47,7 +47,7 @@ sealed class SiteServer(ISiteFiles files)
             return false;
         http.Response.StatusCode = StatusCodes.Status404NotFound;
         WriteStoredHeaders(http.Response, page);
-        await SendAsync(http, page, new ByteRange(0, page.Size), Negotiate(http, page));
+        await SendAsync(http, page, new ByteRange(0, page.Size), Negotiate(http, app, page));
         return true;
     }
 
@@ -70,13 +70,13 @@ sealed class SiteServer(ISiteFiles files)
         if (candidate.Redirect is { } target)
             http.Response.Redirect(PercentEncoding.Encode(target, keepSlash: true) + QueryOf(http));
         else
-            await ServeAsync(http, file);
+            await ServeAsync(http, app, file);
         return true;
     }
 
-    static string? Negotiate(HttpContext http, SiteFile file)
+    static string? Negotiate(HttpContext http, DeployedApp app, SiteFile file)
     {
-        if (!ContentCoding.AppliesTo(file))
+        if (app.Manifest.Http.IsUncompressed == true || !ContentCoding.AppliesTo(file))
             return null;
         http.Response.Headers.AppendCommaSeparatedValues("Vary", "Accept-Encoding");
         return ContentCoding.Choose(http.Request.Headers);
@@ -85,13 +85,14 @@ sealed class SiteServer(ISiteFiles files)
     static string QueryOf(HttpContext http)
         => http.Request.QueryString.Value is { } query && S3Headers.CanCarry(query) ? query : "";
 
-    static Task ServeAsync(HttpContext http, SiteFile file)
+    static Task ServeAsync(HttpContext http, DeployedApp app, SiteFile file)
     {
         var (given, response) = (http.Request.Headers, http.Response);
         var conditions = new ReadConditions(name => given[name], file.ETag, file.Modified);
         var range = conditions.AllowsRange ? ByteRange.Read(given.Range.ToString(), file.Size) : null;
         // Compressed bytes may differ between nodes, so they have a weak tag, and can serve neither of these.
-        var coding = Negotiate(http, file) is var wanted && range is null && given.IfMatch.Count == 0 ? wanted : null;
+        var coding = Negotiate(http, app, file) is var wanted && range is null && given.IfMatch.Count == 0
+            ? wanted : null;
         var tag = coding is null ? file.ETag : $"{file.ETag}-{coding}";
         var verdict = new ReadConditions(name => given[name], tag, file.Modified).Check(ReadConditions.Plain);
         if (verdict == ReadVerdict.Fails)

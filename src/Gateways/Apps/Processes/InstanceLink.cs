@@ -10,6 +10,8 @@ namespace QuilActors.Gateways.Apps;
 /// <summary>The connections between the node and one sandbox.</summary>
 sealed class InstanceLink : IInstanceLink
 {
+    public const string ProbeAgent = "quil-health-check";
+
     /// <summary>Further ones wait in the sandbox, so that an app cannot use up the node's file descriptors.</summary>
     const int AwsConnectionsMax = 256;
 
@@ -19,6 +21,8 @@ sealed class InstanceLink : IInstanceLink
 
     readonly BackgroundWork _work = new();
     readonly ConcurrentDictionary<int, Http1Client> _clients = [];
+    readonly ConcurrentDictionary<int, GrpcClient> _grpcClients = [];
+    readonly Http1Client _client;
     readonly int _port;
     readonly Func<Stream, Stream> _gated;
     readonly TimeProvider _time;
@@ -28,16 +32,19 @@ sealed class InstanceLink : IInstanceLink
         ISandboxedProcess process, int port, Func<Stream, Stream> gated, ServeAws aws, TimeProvider time)
     {
         (Process, _port, _gated, _time) = (process, port, gated, time);
-        Client = ClientOf(port);
+        _client = ClientOf(port);
         _work.Run(() => ServeAwsAsync(aws, gated, _work.Stopping));
     }
 
     public ISandboxedProcess Process { get; }
 
-    public Http1Client Client { get; }
-
-    public Http1Client ClientOf(int port) => _clients.GetOrAdd(port, key => new Http1Client(
-        async cancel => await ConnectAsync(key, cancel) is { } socket ? _gated(socket) : null, IdleMax, _time));
+    /// <summary>Sends a request behind the output gate. Only a gRPC call uses HTTP/2, and it has no timeout.</summary>
+    /// <param name="port">Null for that of the web process.</param>
+    /// <inheritdoc cref="Http1Client.SendAsync(HttpRequestMessage, TimeSpan, CancellationToken)"/>
+    public Task<HttpResponseMessage> SendAsync(
+        int? port, HttpRequestMessage request, TimeSpan timeout, CancellationToken cancel)
+        => Grpc.IsCall(request) ? GrpcClientOf(port ?? _port).SendAsync(request, cancel)
+            : (port is { } other ? ClientOf(other) : _client).SendAsync(request, timeout, cancel);
 
     public async Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel)
     {
@@ -45,6 +52,8 @@ sealed class InstanceLink : IInstanceLink
         var origin = host is null ? null : $"https://{host}";
         try
         {
+            if (path == GrpcHealth.Path)
+                return (await CheckGrpcAsync(origin, cancel)).Problem;
             await using var socket = await ConnectAsync(_port, cancel);
             return socket is null ? $"nothing listens on port {_port}"
                 : path is not null && await SendAsync(socket, HttpMethod.Get, path, origin, cancel)
@@ -52,7 +61,8 @@ sealed class InstanceLink : IInstanceLink
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
         {
-            return $"{(path is null ? $"connecting to port {_port}" : $"GET {path}")} failed: {e.Message}";
+            var what = path is null ? $"connecting to port {_port}" : path == GrpcHealth.Path ? path : $"GET {path}";
+            return $"{what} failed: {e.Message}";
         }
     }
 
@@ -60,8 +70,17 @@ sealed class InstanceLink : IInstanceLink
     {
         try
         {
-            await using var socket = await ConnectAsync(_port, cancel);
-            return socket is null ? null : await SendAsync(socket, HttpMethod.Head, "/", origin, cancel);
+            try
+            {
+                await using var socket = await ConnectAsync(_port, cancel);
+                return socket is null ? null : await SendAsync(socket, HttpMethod.Head, "/", origin, cancel);
+            }
+            catch (HttpRequestException)
+            {
+                // Most gRPC servers speak only HTTP/2.
+                var health = await CheckGrpcAsync(origin, cancel);
+                return health.IsServing == false ? StatusCodes.Status503ServiceUnavailable : health.HttpStatus;
+            }
         }
         catch (Exception e) when (e is HttpRequestException or TimeoutException or IOException)
         {
@@ -75,10 +94,36 @@ sealed class InstanceLink : IInstanceLink
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var client in _clients.Values)
+        foreach (var client in _clients.Values.Concat<IDisposable>(_grpcClients.Values))
             client.Dispose();
         await Process.DisposeAsync();
         await _work.DisposeAsync();
+    }
+
+    Http1Client ClientOf(int port)
+        => _clients.GetOrAdd(port, key => new(cancel => ConnectGatedAsync(key, cancel), IdleMax, _time));
+
+    GrpcClient GrpcClientOf(int port)
+        => _grpcClients.GetOrAdd(port, key => new(cancel => ConnectGatedAsync(key, cancel)));
+
+    async Task<Stream?> ConnectGatedAsync(int port, CancellationToken cancel)
+        => await ConnectAsync(port, cancel) is { } socket ? _gated(socket) : null;
+
+    Uri Visited(string? origin) => new(origin ?? $"https://localhost:{_port}");
+
+    async Task<GrpcHealth> CheckGrpcAsync(string? origin, CancellationToken cancel)
+    {
+        using var client = new GrpcClient(stop => ConnectAsync(_port, stop));
+        using var limit = new CancellationTokenSource(ProbeTimeout, _time);
+        await using var linked = cancel.Register(limit.Cancel);
+        try
+        {
+            return await GrpcHealth.CheckAsync(client, Visited(origin).Authority, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new TimeoutException($"it did not end within {ProbeTimeout.TotalSeconds} s");
+        }
     }
 
     /// <summary>A connect waits while the backlog of the app's listener is full.</summary>
@@ -99,12 +144,12 @@ sealed class InstanceLink : IInstanceLink
     /// <returns>The status of the response.</returns>
     async Task<int> SendAsync(Stream socket, HttpMethod method, string path, string? origin, CancellationToken cancel)
     {
-        var visited = new Uri(origin ?? $"https://localhost:{_port}");
+        var visited = Visited(origin);
         using var connection = new Http1Connection(socket, reuse: static _ => { }, _time);
         using var request = new HttpRequestMessage(method, $"http://{visited.Authority}{path}");
         request.Headers.ConnectionClose = true;
         request.Headers.Add(ProxyHeaders.Proto, visited.Scheme);
-        request.Headers.Add("User-Agent", "quil-health-check");
+        request.Headers.Add("User-Agent", ProbeAgent);
         using var response = await connection.SendAsync(request, [], ProbeTimeout, cancel);
         // Many servers log an error if their client leaves early. An endless body does not fail the check.
         using var limit = new CancellationTokenSource(IdleMax, _time);

@@ -16,6 +16,9 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
     /// <summary>The <see cref="MemberHttp"/> service, and its header with the app's name, serial and target.</summary>
     public const string Service = "app", AppHeader = "x-quil-app";
 
+    /// <summary>Carries <see cref="Instance"/> to another machine.</summary>
+    public const string InstanceHeader = "x-quil-instance";
+
     public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(60);
 
     IInstanceUse? _use;
@@ -23,6 +26,13 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
 
     /// <summary>Null for where the app's URL leads.</summary>
     public ServicePort? Target { get; init; }
+
+    /// <summary>Null if any instance may take it.</summary>
+    public Affinity? Affinity { get; init; }
+
+    /// <summary>The number of the instance that its affinity has chosen, here or on the member that routed it.
+    /// </summary>
+    public int? Instance { get; set; }
 
     /// <summary>Whether another member has routed it here. It is never forwarded twice.</summary>
     public bool IsForwarded { get; init; }
@@ -40,7 +50,10 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
     /// <summary>Null if the app has responded.</summary>
     public ProcessFailure? Failure { get; private set; }
 
-    TimeSpan OwnTimeout => IsEvent ? Timeout.InfiniteTimeSpan : TimeLimit;
+    /// <summary>A streaming call may wait long for its first message, and its client sets the deadline.</summary>
+    public bool IsGrpc { get; init; }
+
+    TimeSpan OwnTimeout => IsEvent || IsGrpc ? Timeout.InfiniteTimeSpan : TimeLimit;
 
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
@@ -48,13 +61,16 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         for (ProcessRoute? route = null; ;)
         {
             route = await RouteAsync(route, cancellationToken);
-            (_use, Failure) = (route.Local, null);
+            (_use, Instance, Failure) = (route.Local, route.Instance, null);
             Notes?.Server = route.Member;
             try
             {
-                return _response = await (_use is null
+                _response = await (_use is null
                     ? ForwardAsync(route.Member, request, cancellationToken)
                     : SendHereAsync((InstanceLink)_use.Link, request, cancellationToken));
+                if (IsGrpc)
+                    Grpc.ReportBreaks(_response, () => Notes?.LateError = nameof(CallOutcome.RunnerLost));
+                return _response;
             }
             catch (Exception e) when (e is ProcessFailure or HttpRequestException or TimeoutException)
             {
@@ -78,8 +94,8 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         try
         {
             var router = await network.RouterAsync();
-            return !IsForwarded ? await router.RouteAsync(app, failed, cancel, Target?.Service)
-                : router.TryEnter(app, Target?.Service) is { } local ? new ProcessRoute(local, default)
+            return !IsForwarded ? await router.RouteAsync(app, failed, cancel, Target?.Service, Affinity)
+                : router.TryEnter(app, Target?.Service, Instance) is { } local ? new ProcessRoute(local, default)
                 : throw new Refusal(Refusal.Unavailable, "the member has no ready instance");
         }
         catch (Exception e) when (e is Refusal or OperationCanceledException)
@@ -102,13 +118,14 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         if (!IsEvent && network.Directory.Find(app.Name) is { } live
             && TriggerPaths.IsReserved(live.Manifest, request.Method.Method, request.RequestUri!.PathAndQuery))
             return new HttpResponseMessage(System.Net.HttpStatusCode.Forbidden);
-        var client = Target is null ? link.Client : link.ClientOf(Target.Port);
-        return WithoutNodeHeaders(await client.SendAsync(request, OwnTimeout, cancel));
+        return WithoutNodeHeaders(await link.SendAsync(Target?.Port, request, OwnTimeout, cancel));
     }
 
     async Task<HttpResponseMessage> ForwardAsync(Bytes32 member, HttpRequestMessage request, CancellationToken cancel)
     {
         request.Headers.TryAddWithoutValidation(AppHeader, $"{app.Name} {app.Serial} {Target}".TrimEnd());
+        if (Instance is not null)
+            request.Headers.TryAddWithoutValidation(InstanceHeader, $"{Instance}");
         // A body that can be read only once waits until the member has connected to its instance.
         if (Http1Client.IsStreamed(request))
             request.Headers.ExpectContinue = true;
@@ -123,6 +140,8 @@ sealed class RoutedRequest(ProcessNetwork network, DeployedApp app) : HttpMessag
         finally
         {
             request.Headers.Remove(AppHeader);
+            if (Instance is not null)
+                request.Headers.Remove(InstanceHeader);
             request.Headers.ExpectContinue = null;
         }
     }

@@ -8,6 +8,7 @@ export interface App {
   name: string; version: number; isDisabled: boolean; isPublic: boolean; url?: string; nodes: AppNode[];
   serial: number; formation?: AppFormation; domains?: string[]; hasPassword?: boolean; pool?: string;
   links?: AppLink[];
+  redirects?: Record<string, string>; isInMaintenance?: boolean; pages?: string[];
 }
 export interface AppLink { app: string; service?: string; host: string; ports: number[]; variables: string[] }
 export interface AppFormation { state: string; ready: number; wanted: number }
@@ -41,7 +42,7 @@ export interface AppSettings {
   bindings: { name: string; kind: string; target: string; prefix: string; canWrite: boolean }[];
   triggers: { kind: string; source: string; prefix: string; isDisabled: boolean }[];
   limits: { fuel: number; memoryBytes: number; seconds: number }; hasReceipts: boolean; engine?: string;
-  process?: AppProcess;
+  process?: AppProcess; affinity?: string; isUncompressed?: boolean;
 }
 export interface AppVersion {
   version: number; deployed: string; user: string; caller?: string; commit?: string; branch?: string; author?: string;

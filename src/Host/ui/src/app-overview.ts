@@ -50,6 +50,8 @@ function faultOf({ name, detail, store }: AppState): Child {
 function warningsOf({ name, detail, source, store }: AppState): Child[] {
   return [
     detail?.app.isDisabled && callout("warn", ["The app is disabled. Its requests fail, and its triggers pause."]),
+    detail?.app.isInMaintenance
+      && callout("warn", ["Visitors get the maintenance page."], link(name, "settings", "Open the settings")),
     source?.problem && callout("warn", withCode(`The repository: ${source.problem}`), link(name, "settings", "Fix")),
     store?.data.problem && callout("warn", withCode(store.data.problem), link(name, "data", "Open the data")),
     ...(detail?.warnings ?? []).map(warning => callout("warn", withCode(warning))),

@@ -3,6 +3,7 @@ import { get, Items, may, post, send } from "./api";
 import { AppDetail } from "./app-api";
 import { deletingData, keptDataText, undeleting } from "./app-data";
 import { linkCard } from "./app-links";
+import { outageRows } from "./app-outages";
 import { within } from "./app-processes";
 import { confirmed, nameField, Setting, settingRows, words } from "./app-setting-rows";
 import { previewRows, sourceRows } from "./app-source";
@@ -29,6 +30,7 @@ export function SettingsTab({ name, state }: TabProps): View {
   return all(
     detail && rowsCard("Access", accessRows(detail, !source?.previewOf)), detail && domainCard(detail, certificates),
     detail?.settings.process && !source?.previewOf && linkCard(detail),
+    detail && rowsCard("Outages", outageRows(detail.app)),
     isOwn && rowsCard("Source", sourceRows(name, source)),
     isOwn && detail && rowsCard("Previews", previewRows(name, source)),
     detail && rowsCard("Live version", versionRows(detail)),
@@ -90,19 +92,26 @@ function passwordActs({ name, hasPassword, isPublic }: AppDetail["app"]): Action
 }
 
 function domainCard(detail: AppDetail, certificates: Certificate[]): Child {
-  const change = (method: "PUT" | "DELETE", host: string) =>
-    send(method, `apps/${detail.app.name}/domains/${encodeURIComponent(host)}`);
+  const change = (method: "PUT" | "DELETE", host: string, query = "") =>
+    send(method, `apps/${detail.app.name}/domains/${encodeURIComponent(host)}${query}`);
   const target = new URL(detail.app.url ?? "http://app.localhost").hostname;
   const add: Action = {
-    name: "Add a domain", fields: { Domain: { isRequired: true, example: "www.shop.example" } },
-    run: typed => change("PUT", hostIn(typed)),
+    name: "Add a domain",
+    fields: {
+      "Domain": { isRequired: true, example: "www.shop.example", hint: "`*.shop.example` covers all names below it." },
+      "Redirect to": { hint: "A host name or a URL. Leave it empty to serve the app." },
+    },
+    run: (typed, to) => change("PUT", hostIn(typed), to && `?redirectTo=${encodeURIComponent(to)}`),
   };
   const rows = hostsOf(detail).map((host): Setting => {
     const found = certificates.find(one => one.host === host);
     const isDirect = target.endsWith(".localhost") || target === host;
+    const redirect = detail.app.redirects?.[host];
+    const certificate = host.startsWith("*.") ? "HTTPS needs a wildcard certificate of your own."
+      : found && `Certificate: ${found.error ?? found.state}`;
     return {
       name: host, value: `DNS record: ${isDirect ? "A, to each server" : `CNAME ${target}`}`,
-      hint: found && `Certificate: ${found.error ?? found.state}`,
+      hint: [redirect && `Redirects to ${redirect}.`, certificate].filter(Boolean).join(" "),
       acts: !detail.app.domains?.includes(host) ? [] : [{
         name: "Remove", title: `Remove ${host}`, warning: "It will no longer lead to the app.",
         run: () => change("DELETE", host),
@@ -158,7 +167,7 @@ const hostsOf = ({ app, settings }: AppDetail) => [...new Set([...settings.hosts
 /** The browser drops the rest of a URL, and encodes an international name. */
 function hostIn(typed: string): string {
   const url = URL.parse(typed.includes("://") ? typed : `https://${typed}`);
-  return url?.hostname || typed;
+  return url?.hostname.replace(/^%2a/i, "*") || typed;
 }
 
 function versionRows({ settings, instances }: AppDetail): Setting[] {
@@ -172,6 +181,7 @@ function versionRows({ settings, instances }: AppDetail): Setting[] {
     ["Memory", process && `${bytes(memoryBytes)} per ${instances?.services ? "service" : "instance"}`],
     ["Main", settings.main], ["Site", settings.site], ["Routes", settings.routes.join(", ")],
     ["Limits", settings.main && `${group(fuel)} fuel, ${bytes(memoryBytes)}, ${seconds} s`],
+    ["Affinity", settings.affinity && `By ${settings.affinity}`], ["Compression", settings.isUncompressed ? "Off" : ""],
     ["Receipts", settings.hasReceipts ? "On" : ""],
     ...settings.bindings.map((one): [string, Child] =>
       [`env.${one.name}`, `${one.kind} ${within(one.target, one.prefix)}${one.canWrite ? ", writable" : ""}`]),

@@ -57,9 +57,10 @@ sealed class SimProcesses
         => PortsOf(new Machine(this, context, os: null)) with { Archives = archives };
 
     /// <summary>Sends a request through a running node. The task never ends if that node dies.</summary>
-    public Task<SimResponse> RequestAsync(SimNode node, string name, string request = "") => RouteAsync(node, request,
-        directory => (directory.Find(name) ?? throw new Refusal(Refusal.Unavailable, "the node does not know the app"),
-            null));
+    public Task<SimResponse> RequestAsync(SimNode node, string name, string request = "", Affinity? affinity = null)
+        => RouteAsync(node, request, directory => (
+            directory.Find(name) ?? throw new Refusal(Refusal.Unavailable, "the node does not know the app"), null),
+            affinity);
 
     /// <summary>A request of a process on a member to a service or a link, by the name that the process uses.</summary>
     /// <exception cref="IOException">It has failed, and may have had an effect.</exception>
@@ -99,7 +100,8 @@ sealed class SimProcesses
     }
 
     async Task<SimResponse> RouteAsync(
-        SimNode node, string request, Func<AppDirectory, (DeployedApp App, string? Service)> find)
+        SimNode node, string request, Func<AppDirectory, (DeployedApp App, string? Service)> find,
+        Affinity? affinity = null)
     {
         if (await _machines[node].ScopeAsync() is not { } scope)
             return new(503, "the node does not know the app");
@@ -108,9 +110,9 @@ sealed class SimProcesses
             var (app, service) = find(scope.Ports.Directory);
             for (ProcessRoute? route = null; ;)
             {
-                route = await scope.Router.RouteAsync(app, route, default, service);
+                route = await scope.Router.RouteAsync(app, route, default, service, affinity);
                 if (await (route.Local is { } use ? ServeAsync(use, request)
-                    : ForwardAsync(_machines[node], route.Member, app, service, request)) is { } response)
+                    : ForwardAsync(_machines[node], route.Member, app, service, request, route.Instance)) is { } response)
                     return response;
             }
         }
@@ -124,7 +126,8 @@ sealed class SimProcesses
         => new(machine, machine, machine, () => FreeMemory) { IsDiskFull = () => FullDisks.Contains(machine.Node) };
 
     /// <returns>Null if the request did not reach the app.</returns>
-    async Task<SimResponse?> ForwardAsync(Machine from, Bytes32 member, DeployedApp app, string? service, string request)
+    async Task<SimResponse?> ForwardAsync(
+        Machine from, Bytes32 member, DeployedApp app, string? service, string request, int? instance)
     {
         if (HostKeys.Contains(member))
             return await from.Hosts.ForwardAsync(member, app.Name, request);
@@ -138,7 +141,7 @@ sealed class SimProcesses
         return await answered.Task;
 
         async Task ServeThereAsync()
-            => Answer((await to.ScopeAsync())?.Router.TryEnter(app, service) is { } use
+            => Answer((await to.ScopeAsync())?.Router.TryEnter(app, service, instance) is { } use
                 ? await ServeAsync(use, request) : null);
 
         void Answer(SimResponse? response)

@@ -242,6 +242,66 @@ public abstract class ProcessProxyTests(bool isRemote, Func<Task>? gate) : IAsyn
         Assert.Empty(await app.ReadToEndAsync());
     }
 
+    [Theory]
+    [InlineData("GET", "", 0, "200")]
+    [InlineData("GET", "HTTP/1.1 2", 0, "503.*RunnerLost")]
+    [InlineData("GET", "", 1, "503.*RunnerLost")]
+    [InlineData("POST", "", 0, "503.*RunnerLost")]
+    public async Task A_safe_request_is_repeated_if_a_kept_connection_closes_silently_and_the_app_still_listens(
+        string method, string sent, int refusals, string expected)
+    {
+        using var client = await Rig.RequestAsync("GET /1");
+        using (var kept = await AcceptHeadAsync())
+        {
+            await kept.SendAsync(Ok);
+            await client.ReadAsync("||ok");
+            await client.SendAsync($"{method} /2 HTTP/1.1|Host: shop.localhost||");
+            await kept.ReadAsync();
+            Rig.Instance.Refusals = refusals;
+            await kept.SendAsync(sent);
+        }
+        if (expected == "200")
+        {
+            using var app = await Rig.Instance.AcceptAsync();
+            Assert.Matches("^GET /2", await app.ReadAsync());
+            await app.SendAsync(Ok);
+        }
+        Assert.Matches($"^HTTP/1.1 {expected}", await client.ReadAsync());
+        Assert.Equal(expected == "200" ? 2 : 1, Rig.Instance.Connections);
+    }
+
+    [Fact]
+    public async Task Announced_trailers_pass_without_those_of_the_node_and_the_connection_stays_usable()
+    {
+        using var client = await Rig.RequestAsync("GET /");
+        using var app = await AcceptHeadAsync();
+        await app.SendAsync($"HTTP/1.1 200 OK|Trailer: X-Sum|{Chunked}||2|ok|0|X-Sum: 7|X-Quil-Error: a|"
+            + "Set-Cookie: quil_session_8601=x|X-Bad: a\rb||");
+        await client.ReadAsync();
+        Assert.Equal("2|ok|0|X-Sum: 7||", await client.ReadAsync());
+
+        await client.SendAsync("GET / HTTP/1.1|Host: shop.localhost||");
+        await app.ReadAsync();
+        await app.SendAsync(Ok);
+        Assert.Matches(@"^HTTP/1.1 200.*\|\|ok", await client.ReadAsync("||ok"));
+    }
+
+    [Theory]
+    [InlineData("a=1", 2, true)]
+    [InlineData("a=1; quil_instance=1", 1, false)]
+    [InlineData("quil_instance=9", 2, true)]
+    public async Task A_visitor_gets_a_cookie_unless_it_names_the_instance_that_responds(
+        string cookie, int instance, bool isSet)
+    {
+        Rig.Deploy(Rig.App.Manifest with { Http = Rig.App.Manifest.Http with { Affinity = AffinityKind.Cookie } });
+        using var client = await Rig.RequestAsync("GET /", $"Cookie: {cookie}", "x-quil-instance: 7");
+        using var app = await Rig.Instance.AcceptAsync();
+        Assert.DoesNotContain("x-quil", await app.ReadAsync());
+        await app.SendAsync(Ok);
+        Assert.Equal(isSet, (await client.ReadAsync()).Contains($"|Set-Cookie: quil_instance={instance};"));
+        Assert.Equal(isRemote ? instance : null, Rig.Entered);
+    }
+
     [Fact]
     public async Task A_silent_app_times_out()
     {

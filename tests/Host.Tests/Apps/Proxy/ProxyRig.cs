@@ -47,6 +47,9 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
 
     public AppTunnels Tunnels { get; private set; } = null!;
 
+    /// <summary>The number of the instance that the latest request asked for. Affinity chooses 1 or else 2.</summary>
+    public int? Entered { get; private set; }
+
     public int Port => _port.Number;
 
     public int Version => App.Version;
@@ -79,12 +82,15 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
             new(IPAddress.Loopback, 0), gateway.HandleAsync, logs, certificates));
     }
 
-    public void SetTimeLimit(TimeSpan time) => _apps.Set(new DeployedApp
+    public void SetTimeLimit(TimeSpan time)
+        => Deploy(App.Manifest with { Limits = AppLimits.Default with { Time = time } });
+
+    public void Deploy(AppManifest manifest) => _apps.Set(new DeployedApp
     {
         Serial = App.Serial,
         Version = App.Version,
         User = App.User,
-        Manifest = App.Manifest with { Limits = AppLimits.Default with { Time = time } },
+        Manifest = manifest,
     });
 
     /// <summary>Sends the head of a request on a new connection.</summary>
@@ -95,8 +101,9 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
         return client;
     }
 
-    public IInstanceUse TryEnter(DeployedApp app, string? service = null)
+    public IInstanceUse TryEnter(DeployedApp app, string? service = null, int? instance = null)
     {
+        Entered = instance;
         Interlocked.Increment(ref _uses);
         return this;
     }
@@ -104,10 +111,14 @@ sealed class ProxyRig(bool isRemote) : IProcessRouter, IInstanceUse, IAsyncDispo
     public IDatabaseSession? FindDatabase(DeployedApp app) => null;
 
     public ValueTask<ProcessRoute> RouteAsync(
-        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null)
+        DeployedApp app, ProcessRoute? failed, CancellationToken cancel, string? service = null,
+        Affinity? affinity = null)
         => (_attempts = failed is null ? 1 : _attempts + 1) > AttemptsMax
             ? throw new Refusal(Refusal.Unavailable, "a secret")
-            : new(new ProcessRoute(isRemote ? null : TryEnter(app), _host.Key));
+            : new(new ProcessRoute(isRemote ? null : TryEnter(app), _host.Key)
+            {
+                Instance = affinity is null ? null : affinity.Instance is 1 ? 1 : 2,
+            });
 
     void IDisposable.Dispose() => Interlocked.Decrement(ref _uses);
 

@@ -15,6 +15,9 @@ sealed class ScriptedInstance : IProcessSandbox, ISandboxedProcess
 
     public int Connections { get; private set; }
 
+    /// <summary>If set, it gets each new connection.</summary>
+    public Func<Stream, Task>? Serve { get; set; }
+
     public ProcessSpec Spec { get; private set; } = null!;
 
     public Task<ProcessExit> Exited => throw new NotSupportedException();
@@ -38,7 +41,10 @@ sealed class ScriptedInstance : IProcessSandbox, ISandboxedProcess
         if (Refusals-- > 0)
             return null;
         Connections++;
-        return await ConnectAsync(_web);
+        var socket = await ConnectAsync(_web);
+        if (Serve is { } serve)
+            _ = serve(await AcceptAsync(_web, cancel));
+        return socket;
     }
 
     public async Task<Stream?> AcceptAsync(int port, CancellationToken cancel)

@@ -26,6 +26,44 @@ public sealed class AppHttpRulesTests
     }
 
     [Theory]
+    [InlineData("Ann.shop.example.", "shop")]
+    [InlineData("blog.shop.example", "blog")]
+    [InlineData("shop.example", null)]
+    [InlineData(".shop.example", null)]
+    [InlineData("a.ann.shop.example", null)]
+    [InlineData("apps.shop.example", null)]
+    [InlineData("future.apps.shop.example", null)]
+    public void A_wildcard_takes_one_label_that_nothing_else_has(string host, string? expected)
+    {
+        var apps = new AppDirectory();
+        apps.Set(App("shop", "*.shop.example", "*.apps.shop.example"));
+        apps.Set(App("blog", "blog.shop.example"));
+        Assert.Equal(expected, new AppHosts("apps.shop.example").Find(apps, host)?.Name);
+    }
+
+    [Fact]
+    public void A_wildcard_can_lead_to_a_service_but_is_neither_the_main_host_nor_ordered_from_a_CA()
+    {
+        var (api, app) = (new ServicePort("api", 80), App("shop", "*.shop.example", "www.shop.example").Manifest);
+        var http = app.Http with { Targets = [new("*.shop.example", api)] };
+        Assert.Equal((api, null), (http.TargetOf("Ann.shop.example"), http.TargetOf("www.shop.example")));
+        Assert.Equal("www.shop.example", app.Http.MainHost());
+        Assert.Equal(["www.shop.example"], new AppHosts(null).DnsNamesOf(app, "*.other.example"));
+    }
+
+    [Fact]
+    public void Addresses_spread_over_the_instances_and_move_only_when_theirs_is_lost()
+    {
+        var all = Enumerable.Range(1, 3).Select(number => new AppInstance(number, null!, "web", number)).ToList();
+        var visitors = Enumerable.Range(0, 90).Select(host => new Affinity(null, $"192.0.2.{host}")).ToList();
+        var homes = visitors.ConvertAll(one => one.Choose(all, () => 0)!);
+
+        Assert.All(all, instance => Assert.InRange(homes.Count(one => one == instance), 15, 45));
+        Assert.All(visitors.Zip(homes).Where(one => one.Second != all[0]),
+            one => Assert.Same(one.Second, one.First.Choose([all[2], all[1]], () => 0)));
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("Hello")]
     [InlineData("{}")]

@@ -69,6 +69,7 @@ public sealed class DeployListTests : BuildTest
     [InlineData("wiki.example.org/", "wiki.example.org")]
     [InlineData("Wiki.example.org.", "wiki.example.org")]
     [InlineData("wiki.example.org:80", "wiki.example.org:80")]
+    [InlineData("https://*.Wiki.example.org/", "*.wiki.example.org")]
     [InlineData("ftp://wiki.example.org", "ftp://wiki.example.org")]
     public void A_domain_may_be_given_as_a_URL(string typed, string host)
         => Assert.Equal(host, AppDomains.HostOf(typed));

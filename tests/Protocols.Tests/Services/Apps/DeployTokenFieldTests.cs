@@ -98,7 +98,7 @@ public sealed class DeployTokenFieldTests
         (nameof(AppManifest), "Main Code Vars HasReceipts WarmUp CreatedAt Runtime"),
         (nameof(AppFile), "Path Sha256 Size"),
         (nameof(AppSite), "Folder Index Fallback PublicFlag"),
-        (nameof(AppHttp), "Routes"),
+        (nameof(AppHttp), "Routes Redirects Affinity IsUncompressed"),
         (nameof(AppBinding), "Name"),
         (nameof(AppTrigger), "BatchSize Id Qualifier IsDisabled ReportsItemFailures Path Command Service Timeout"),
         (nameof(AppTrigger), "TimeZone"),

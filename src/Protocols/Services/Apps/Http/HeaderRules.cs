@@ -19,6 +19,8 @@ static class HeaderRules
 
     public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenChars);
 
+    public static bool IsValue(string text) => !text.AsSpan().ContainsAny(ControlChars);
+
     /// <summary>Whether a header describes a connection rather than a message.</summary>
     /// <param name="name">In lower case.</param>
     public static bool IsHopByHop(string name) => name is "connection" or "keep-alive" or "proxy-connection" or "te"
@@ -70,7 +72,7 @@ static class HeaderRules
             if (pair.GetArrayLength() != 2 || (pair[0].GetString(), pair[1].GetString()) is not ({ } name, { } value))
                 throw NoPairs();
             return !IsToken(name) ? throw Input.Wrong($"the header name {pair[0].GetRawText()}", "an HTTP token")
-                : value.AsSpan().ContainsAny(ControlChars)
+                : !IsValue(value)
                     ? throw Input.Wrong($"the header {name}", "free of line breaks and control characters")
                 : (name.ToLowerInvariant(), value);
         }

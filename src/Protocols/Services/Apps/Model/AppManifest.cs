@@ -109,13 +109,32 @@ sealed record AppHttp(bool IsPublic, IReadOnlyList<string> Hosts, IReadOnlyList<
     /// <summary>Those of the hosts that lead to a service of their own; null for none.</summary>
     public IReadOnlyList<HostTarget>? Targets { get; init; }
 
+    /// <summary>The host name or URL to which some of the hosts are redirected; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Redirects { get; init; }
+
+    /// <summary>Null if a visitor's requests may go to any instance.</summary>
+    public AffinityKind? Affinity { get; init; }
+
+    /// <summary>True if the node must not compress the app's responses.</summary>
+    public bool? IsUncompressed { get; init; }
+
     /// <returns>Null if the host leads where the app's URL does.</returns>
-    public ServicePort? TargetOf(string host) => Targets?
-        .FirstOrDefault(one => one.Host.Equals(host.TrimEnd('.'), StringComparison.OrdinalIgnoreCase))?.Target;
+    public ServicePort? TargetOf(string host) => Targets is null ? null : FindTarget(HostPatterns.Match(Hosts, host));
 
     /// <summary>The first host that leads where the app's URL does; null if there is none.</summary>
-    public string? MainHost() => Hosts.FirstOrDefault(host => TargetOf(host) is null);
+    public string? MainHost() => Hosts.FirstOrDefault(
+        host => !HostPatterns.IsWildcard(host) && FindTarget(host) is null && Redirects?.ContainsKey(host) != true);
+
+    /// <summary>The setting that nodes of the previous level would ignore; null if there is none.</summary>
+    public string? NewSetting() => Redirects is not null ? "http.redirects" : Affinity is not null ? "http.affinity"
+        : IsUncompressed is not null ? "http.compress"
+        : Hosts.Any(HostPatterns.IsWildcard) ? "a wildcard in http.hosts" : null;
+
+    ServicePort? FindTarget(string pattern) => Targets?.FirstOrDefault(one => one.Host == pattern)?.Target;
 }
+
+/// <summary>By what a visitor's requests are kept on one instance.</summary>
+enum AffinityKind { Cookie, Address }
 
 /// <summary>An entry of <c>http.services</c> in app.conf.</summary>
 sealed record HostTarget(string Host, ServicePort Target);

@@ -39,6 +39,14 @@ sealed class DeployedApp
 
     public IEnumerable<string> Hosts => Manifest.Http.Hosts.Union(Domains);
 
+    /// <inheritdoc cref="AppRow.Redirects"/>
+    public IReadOnlyDictionary<string, string>? Redirects { get; init; }
+
+    public bool IsInMaintenance { get; init; }
+
+    /// <summary>The HTML of its own pages, by the names in <see cref="AppPages"/>; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Pages { get; init; }
+
     /// <summary>Of the password that visitors need; null for none.</summary>
     public string? PasswordHash { get; init; }
 

@@ -42,7 +42,7 @@ static class ProcessRules
         { Volumes: { } kept } when kept.Contains(ProcessSpec.AppPath) => $"the volume {ProcessSpec.AppPath}",
         var process when AddOns.In(process).Any(static one => one.Environment.ContainsKey(PostgresServer.DataVariable))
             => "that image of PostgreSQL",
-        _ => null,
+        _ => manifest.Http.NewSetting(),
     };
 
     /// <summary>Processes share the node's kernel, so only an administrator may choose their code.</summary>

@@ -41,9 +41,12 @@ sealed record AppBackup(RestorePlan? Data, (AppManifest Manifest, DeployOptions 
         AppSecrets.Save(tx, app, settings.Secrets);
         AppCopies.AdoptSeed(tx, app.Name, settings.Seed);
         var old = settings.App;
+        app = AppPages.SetMaintenance(tx, app, old.IsInMaintenance == true);
+        foreach (var (page, html) in settings.Pages ?? [])
+            app = AppPages.Set(tx, app, page, html);
         return (old.Domains ?? []).Aggregate(
             app with { PasswordHash = old.PasswordHash, IsClosed = old.IsClosed, IsDisabled = old.IsDisabled },
-            (next, domain) => AppDomains.AddDomain(tx, next, domain));
+            (next, domain) => AppDomains.AddDomain(tx, next, domain, old.Redirects?.GetValueOrDefault(domain)));
     }
 
     /// <returns>Null unless it consists only of archives, as a process app without a site does.</returns>
@@ -55,12 +58,14 @@ sealed record AppBackup(RestorePlan? Data, (AppManifest Manifest, DeployOptions 
             return null;
         var options = new DeployOptions { MustBeNew = true, Pool = app.Pool ?? PoolNames.Members };
         var scale = (ProcessRows.Plan(backup, app.Serial) ?? new()).Scale;
+        var seed = AppSource.Find(backup, app.Name)?.Seed;
         return copy is not null ? (AppCopies.BranchOf(manifest, copy, backup.Now), options with { IsBranch = true })
-            : (manifest, options with { Restored = new(app, secrets, scale, AppSource.Find(backup, app.Name)?.Seed) });
+            : (manifest, options with { Restored = new(app, secrets, scale, seed, AppPages.Of(backup, app)) });
     }
 }
 
 /// <summary>What an app had in a backup beside its live version.</summary>
 /// <param name="Seed">See <see cref="AppSource.Seed"/>.</param>
 sealed record RestoredSettings(
-    AppRow App, Dictionary<string, string> Secrets, ImmutableSortedDictionary<string, int> Scale, string? Seed);
+    AppRow App, Dictionary<string, string> Secrets, ImmutableSortedDictionary<string, int> Scale, string? Seed,
+    Dictionary<string, string>? Pages = null);

@@ -98,6 +98,19 @@ static class AppCalls
     public static Call AddDomain(string name, string domain)
         => Of(nameof(AddDomain), new() { ["Name"] = name, ["Domain"] = domain });
 
+    /// <summary>Adds a domain that only redirects. A leader of the previous level would ignore a further field of
+    /// <see cref="AddDomain"/>.</summary>
+    public static Call RedirectDomain(string name, string domain, string target)
+        => Of(nameof(RedirectDomain), new() { ["Name"] = name, ["Domain"] = domain, ["Target"] = target });
+
+    public static Call SetMaintenance(string name, bool isOn)
+        => Of(nameof(SetMaintenance), new() { ["Name"] = name, ["IsOn"] = isOn });
+
+    /// <param name="page">One of <see cref="AppPages"/>.</param>
+    /// <param name="html">Null removes the page.</param>
+    public static Call SetPage(string name, string page, string? html)
+        => Of(nameof(SetPage), new() { ["Name"] = name, ["Page"] = page, ["Html"] = html });
+
     public static Call RemoveDomain(string name, string domain)
         => Of(nameof(RemoveDomain), new() { ["Name"] = name, ["Domain"] = domain });
 

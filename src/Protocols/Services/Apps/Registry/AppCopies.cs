@@ -20,7 +20,7 @@ static class AppCopies
     {
         Name = name,
         CreatedAt = now,
-        Http = AppHttp.Private with { Routes = source.Http.Routes },
+        Http = source.Http with { IsPublic = false, Hosts = [], Targets = null, Redirects = null },
         Process = source.Process is { } process ? process with { Tcp = null } : null,
         Bindings = [],
         Triggers = [],

@@ -82,6 +82,7 @@ static class AppFeed
                 : EarlierSiteFeed.WriteAll(tx, app, RegistryJson.From<AppManifest>(manifest), user),
             ["Secrets"] = secrets.ToJson(),
             ["Passwords"] = ServicePasswords.For(tx, app) is { Count: > 0 } passwords ? passwords.ToJson() : null,
+            ["Pages"] = AppPages.Of(tx, app)?.ToJson(),
             ["Commit"] = version.Commit,
             ["Branch"] = version.Origin?.Branch,
             ["Plan"] = tx.Rows[ProcessRows.PlanKey(app.Serial)] is { } plan ? JsonNode.Parse(plan) : null,
@@ -104,6 +105,9 @@ static class AppFeed
             Links = app.Links ?? [],
             ServicePasswords = output["Passwords"] is { } passwords
                 ? RegistryJson.From<Dictionary<string, string>>(passwords) : [],
+            Redirects = app.Redirects,
+            IsInMaintenance = app.IsInMaintenance == true,
+            Pages = output["Pages"] is { } pages ? RegistryJson.From<Dictionary<string, string>>(pages) : null,
             PasswordHash = app.PasswordHash,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
             Plan = output["Plan"]?.Deserialize(ProcessJson.Default.ProcessPlan),

@@ -37,7 +37,11 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             ReplaceService(App(UpdateCode), PostgresChanges.RequireUndo(tx, App(UpdateCode)).Service)),
         nameof(AppCalls.ChangePostgresPassword) when tx.User == Call.Root
             => RegistryJson.ToNode(ChangePostgresPassword(App(UpdateSettings))),
-        nameof(AppCalls.AddDomain) => Edit(app => AppDomains.AddDomain(tx, app, input.Required("Domain"))),
+        nameof(AppCalls.AddDomain) => AddDomain(input.Required("Domain"), redirect: null),
+        nameof(AppCalls.RedirectDomain) => AddDomain(input.Required("Domain"), input.Required("Target")),
+        nameof(AppCalls.SetMaintenance) => Edit(app => AppPages.SetMaintenance(tx, app, input.Flag("IsOn"))),
+        nameof(AppCalls.SetPage)
+            => Edit(app => AppPages.Set(tx, app, input.Required("Page"), input.Text("Html", int.MaxValue))),
         nameof(AppCalls.RemoveDomain) => Edit(app => AppDomains.RemoveDomain(tx, app, input.Required("Domain"))),
         nameof(AppCalls.SetPassword) => Edit(app => app with { PasswordHash = input.Text("Hash") }),
         nameof(AppCalls.Unseal) => Edit(static app => app.IsClosed == true ? app with { IsClosed = null }
@@ -312,10 +316,13 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         return RegistryJson.ToNode(new ProcessRollouts(tx, app.Serial).SetSecrets(secrets));
     }
 
-    JsonObject Edit(Func<AppRow, AppRow> change)
+    JsonObject AddDomain(string domain, string? redirect)
+        => Edit(app => AppDomains.AddDomain(tx, app, domain, redirect), AppDomains.NotesOn([domain]));
+
+    JsonObject Edit(Func<AppRow, AppRow> change, params string[] notes)
     {
         var app = AppFeed.Save(tx, change(App(UpdateSettings)));
-        return RegistryJson.ToNode(new AppUpdate(app, AppRows.Manifest(tx, app), []));
+        return RegistryJson.ToNode(new AppUpdate(app, AppRows.Manifest(tx, app), notes));
     }
 
     JsonObject SetDisabled(AppRow app, bool isDisabled)

@@ -213,7 +213,10 @@ static class ManifestRules
 
     public static void CheckHost(string key, string host)
     {
-        var labels = host.Split('.');
+        var isWildcard = HostPatterns.IsWildcard(host);
+        var labels = host.Split('.')[(isWildcard ? 1 : 0)..];
+        Require(!host.Contains('*') || (isWildcard && labels.Length > 1 && host.LastIndexOf('*') == 0), key, host,
+            "a wildcard such as *.shop.example, with one star before a full name");
         Require(host.Length <= 253 && labels.All(AppNames.IsDnsLabel) && !char.IsAsciiDigit(labels[^1][0])
             && labels[^1] != "localhost", key, host,
             "a DNS name in lower case such as shop.example, without a port, and not an IP address or localhost");
@@ -224,6 +227,15 @@ static class ManifestRules
         foreach (var host in manifest.Http.Hosts)
             CheckHost("an entry of http.hosts", host);
         StackRules.CheckHostTargets(manifest);
+        foreach (var (host, target) in manifest.Http.Redirects?.AsEnumerable() ?? [])
+        {
+            Require(manifest.Http.Hosts.Contains(host) && manifest.Http.TargetOf(host) is null,
+                "an entry of http.redirects", host, "one of http.hosts, and not in http.services");
+            HostRedirects.CheckTarget(host, target);
+        }
+        HostRedirects.RequireNoLoop(manifest.Http);
+        Require(manifest.Http.Affinity is null || manifest.Process is { HasWeb: true }, "http.affinity",
+            $"{manifest.Http.Affinity}".ToLowerInvariant(), "off, because the app has no web process");
         foreach (var route in manifest.Http.Routes)
             Require(IsUrlPath(route), "an entry of http.routes", route, "a path such as \"/api/*\"");
         if (manifest.WarmUp is { } path)

@@ -65,7 +65,10 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         => manifest is not null && manifest.Triggers.Any(trigger => trigger.Kind == TriggerKind.Bucket);
 
     IEnumerable<string> NotesOnState(AppManifest manifest) => DatabaseRetention.OnActivated(tx, manifest)
-        .Concat(app.IsDisabled ? [$"the app is disabled; `quil app enable {app.Name}` starts it"] : []);
+        .Concat(app.IsDisabled ? [$"the app is disabled; `quil app enable {app.Name}` starts it"] : [])
+        .Concat(app.IsInMaintenance == true
+            ? [$"visitors get the maintenance page until `quil app maintenance off {app.Name}`"] : [])
+        .Concat(AppDomains.NotesOn(manifest.Http.Hosts.Except(_old?.Http.Hosts ?? [])));
 
     AppVersionRow WithRights(AppVersionRow version, AppManifest manifest)
     {
@@ -106,6 +109,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
     {
         foreach (var host in manifest.Http.Hosts)
             AppDomains.RequireFree(tx, app, host);
+        HostRedirects.RequireNoLoop(manifest.Http, app.Redirects);
         foreach (var (key, name, setting) in AddressesOf(manifest))
         {
             if (tx.Get<string>(key) is { } owner)

@@ -14,6 +14,15 @@ sealed record AppRow(
     /// <summary>Host names beside those of its versions.</summary>
     public IReadOnlyList<string>? Domains { get; init; }
 
+    /// <summary>The host name or URL to which some of the domains are redirected; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Redirects { get; init; }
+
+    /// <summary>True while visitors get a page instead of the app, which keeps running.</summary>
+    public bool? IsInMaintenance { get; init; }
+
+    /// <summary>The names of its own pages, each of which has a row; null for none.</summary>
+    public IReadOnlyList<string>? Pages { get; init; }
+
     /// <summary>Of the password that visitors need; null for none.</summary>
     public string? PasswordHash { get; init; }
 

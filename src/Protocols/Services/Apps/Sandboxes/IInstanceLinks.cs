@@ -21,7 +21,8 @@ interface IInstanceLink : IAsyncDisposable
     /// <returns>Null if it passed; otherwise why not, as in <c>GET /up returned 500</c>.</returns>
     Task<string?> ProbeAsync(string? path, string? host, CancellationToken cancel);
 
-    /// <summary>Sends <c>HEAD /</c> in the same way.</summary>
+    /// <summary>Sends <c>HEAD /</c> in the same way, or gRPC's health check if that gets no valid response.
+    /// </summary>
     /// <returns>The status of the response; null if there is none.</returns>
     Task<int?> AskStatusAsync(string? origin, CancellationToken cancel);
 }

@@ -32,7 +32,7 @@ static class PreviewRules
     /// <summary>Removes all that reaches beyond the app's own data.</summary>
     public static AppManifest Close(AppManifest manifest, IReadOnlyList<string> outbound) => manifest with
     {
-        Http = manifest.Http with { Hosts = [], Targets = null },
+        Http = manifest.Http with { Hosts = [], Targets = null, Redirects = null },
         Process = manifest.Process is { } process ? process with { Tcp = null } : null,
         Site = manifest.Site?.Bucket is null ? manifest.Site : null,
         Bindings = [.. manifest.Bindings.Where(static one => one.Kind == BindingKind.Actor)],
