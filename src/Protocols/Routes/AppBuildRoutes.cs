@@ -105,11 +105,21 @@ static class AppBuildRoutes
 
     public static readonly AdminRoute<AppChangeView> BeginMaintenance = new(
         "PUT apps/{app}/maintenance", "Show visitors a maintenance page, while the app runs on", AppViewJson.Default)
-    { Commands = "quil app maintenance on", Parameters = [AppRoutes.App], IsLongRunning = true };
+    {
+        Commands = "quil app maintenance on",
+        Parameters = [AppRoutes.App],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppChangeView> EndMaintenance = new(
         "DELETE apps/{app}/maintenance", "Let visitors reach an app again", AppViewJson.Default)
-    { Commands = "quil app maintenance off", Parameters = [AppRoutes.App], IsLongRunning = true };
+    {
+        Commands = "quil app maintenance off",
+        Parameters = [AppRoutes.App],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<AppPageRequest, AppChangeView> SetPage = new(
         "POST apps/{app}/pages/{page}", "Replace an app's error or maintenance page",
@@ -120,12 +130,18 @@ static class AppBuildRoutes
         // JSON may escape each character.
         RequestBytesMax = 7 * AppPages.BytesMax,
         RequiredFields = ["html"],
+        Right = AdminRight.Manage,
         IsLongRunning = true,
     };
 
     public static readonly AdminRoute<AppChangeView> RemovePage = new(
         "DELETE apps/{app}/pages/{page}", "Return to the node's error or maintenance page", AppViewJson.Default)
-    { Commands = "quil app page rm", Parameters = [AppRoutes.App, Page], IsLongRunning = true };
+    {
+        Commands = "quil app page rm",
+        Parameters = [AppRoutes.App, Page],
+        IsLongRunning = true,
+        Right = AdminRight.Manage,
+    };
 
     public static readonly AdminRoute<PasswordView> NewPassword = new(
         "POST apps/{app}/password", "Put an app behind a new password", BuildViewJson.Default)

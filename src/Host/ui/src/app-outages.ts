@@ -8,10 +8,10 @@ export function outageRows(app: App): Setting[] {
   const path = `apps/${app.name}/maintenance`;
   const effect = "Visitors get the maintenance page, while instances, workers and triggers continue.";
   const toggle: Action = app.isInMaintenance
-    ? { name: "Turn off", done: "Visitors reach the app again.", run: () => send("DELETE", path) }
+    ? { name: "Turn off", needs: "manage", done: "Visitors reach the app again.", run: () => send("DELETE", path) }
     : {
       name: "Turn on", title: "Turn on maintenance mode", help: effect, done: "Maintenance mode is on.",
-      run: () => send("PUT", path),
+      needs: "manage", run: () => send("PUT", path),
     };
   return [
     { name: "Maintenance mode", value: app.isInMaintenance ? "On" : "Off", acts: [toggle] },
@@ -23,7 +23,7 @@ export function outageRows(app: App): Setting[] {
 function pageRow({ name, pages }: App, page: string, title: string): Setting {
   const path = `apps/${name}/pages/${page}`;
   const replace: Action = {
-    name: "Replace", title: `Replace the ${page} page`, submit: "Save", done: "The page is saved.",
+    name: "Replace", title: `Replace the ${page} page`, submit: "Save", done: "The page is saved.", needs: "manage",
     fields: {
       HTML: {
         lines: "", isRequired: true,
@@ -33,7 +33,8 @@ function pageRow({ name, pages }: App, page: string, title: string): Setting {
     run: html => post(path, { html }),
   };
   const reset: Action = {
-    name: "Reset", title: `Reset the ${page} page`, warning: "Your HTML is deleted.", run: () => send("DELETE", path),
+    name: "Reset", title: `Reset the ${page} page`, warning: "Your HTML is deleted.", needs: "manage",
+    run: () => send("DELETE", path),
   };
   return pages?.includes(page)
     ? { name: title, value: "Your own", acts: [replace, reset] }
