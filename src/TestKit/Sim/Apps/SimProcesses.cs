@@ -112,7 +112,8 @@ sealed class SimProcesses
             {
                 route = await scope.Router.RouteAsync(app, route, default, service, affinity);
                 if (await (route.Local is { } use ? ServeAsync(use, request)
-                    : ForwardAsync(_machines[node], route.Member, app, service, request, route.Instance)) is { } response)
+                    : ForwardAsync(_machines[node], route.Member, app, service, request, route.Instance))
+                    is { } response)
                     return response;
             }
         }
