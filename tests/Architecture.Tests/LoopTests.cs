@@ -21,6 +21,7 @@ public sealed partial class LoopTests
             "HistoryEditor.WhileStoppedAsync", "MarketVisit.ReachAsync", "PushExchange.FollowAsync",
             "RotationEndpoints.ProtectStorageAsync", "S3Relay.HandleAsync", "DrainProgress.FollowAsync",
             "DrainProgress.RebalanceAsync", "ServerEndpoints.WithDnsAsync", "TokenEndpoints.LightAsync",
+            "LinkTunnels.ServeOnHostAsync",
         ]),
         ("It is I/O behind an actor's port, and ends with that actor's call.",
         [

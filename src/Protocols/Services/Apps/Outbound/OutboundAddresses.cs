@@ -39,7 +39,10 @@ sealed class OutboundAddresses(OutboundNames names, OutboundRules rules, bool is
         lock (_told)
         {
             if (pairs is [])
-                pairs.Add(_told.Find(one => one == new Pair(name, one.Address, false)) ?? new(name, Substitute(), false));
+            {
+                pairs.Add(_told.Find(one => one is { IsReal: false, IsPrivate: false } && one.Name == name)
+                    ?? new(name, Substitute(), IsReal: false));
+            }
             pairs.ForEach(Use);
         }
         return [.. pairs.Select(pair => pair.Address)];

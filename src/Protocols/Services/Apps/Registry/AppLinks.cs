@@ -76,7 +76,7 @@ static class AppLinks
     {
         ProcessOf(tx, app);
         if (app.Serial == target.Serial)
-            throw new Refusal(Refusal.Invalid, "an app needs no link to itself; it reaches its services by their names");
+            throw new Refusal(Refusal.Invalid, "an app needs no link to itself; it reaches its services by name");
         if (Array.Find([app, target], one => AppSource.IsPreview(tx, one.Name)) is { } preview)
             throw new Refusal(Refusal.Invalid, $"'{preview.Name}' is a preview, and previews have no links");
         if (app.IsClosed == true)
