@@ -117,7 +117,7 @@ public sealed class DeployTokenFieldTests
         (nameof(HealthCheck), "Command Interval Timeout StartPeriod StartInterval Retries"),
         (nameof(StackService), "Reference Digest Archives Entrypoint Command Environment Exports Files Ports"),
         (nameof(StackService), "WorkingDirectory SharedMemoryBytes HostName Aliases ExtraHosts DependsOn"),
-        (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace"),
+        (nameof(StackService), "Health Restart RestartsMax HasInit StopSignal StopGrace IsChosen"),
         (nameof(ServiceMount), "SizeBytes Mode"),
         (nameof(ServiceFile), "Path Content Mode User Group"),
         (nameof(ServiceDependency), "Service Condition IsOptional Restarts"),
