@@ -115,7 +115,7 @@ sealed partial record PostgresServer(StackService Service, int Major)
     [GeneratedRegex(@"^(?<repository>(.*/)?postgres)(:(latest|[\d.]+)?(?<variant>-[\w.-]+)?)?$")]
     static partial Regex OfficialTag { get; }
 
-    /// <summary>As in <c>postgres:17.2</c>, <c>postgis/postgis:17-3.5</c> and <c>pgvector/pgvector:0.8.0-pg17</c>.
+    /// <summary>As in <c>postgres:17.2</c>, <c>postgis/postgis:17-3.5</c> and <c>pgvector/pgvector:pg17</c>.
     /// </summary>
     [GeneratedRegex(@"(?:(?:^|/)(?:postgres|postgis):|(?:pgvector|timescaledb):(?:[\w.]+-)?pg)(\d{1,3})(?!\d)")]
     static partial Regex MajorInTag { get; }
