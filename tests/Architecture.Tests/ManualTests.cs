@@ -89,6 +89,7 @@ public sealed partial class ManualTests
     [InlineData("^docs/internals/", 30_000)]
     [InlineData("^docs/reference/formats", 1_500)]
     [InlineData("^CHANGELOG", 1_500)]
+    [InlineData("^bench/RESULTS", 2_500)]
     public void Each_part_of_the_manual_stays_within_its_words(string paths, int wordsMax)
         => Assert.InRange(
             Markdown.Pages.Where(page => Regex.IsMatch(page.Path, paths)).Sum(page => Word.Count(page.Text)),
