@@ -1,5 +1,6 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Files;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
@@ -98,15 +99,34 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
     }
 }
 
-/// <summary>An app without data, which keeps its records in another one through a link.</summary>
+/// <summary>An app without data, which keeps its records in another one through a link. Both are deployed at
+/// the first write, since a network may begin below the level of links.</summary>
 sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
 {
     const string App = "reports", Service = "postgres";
 
     readonly ProcessPart _data = new("linked data", cluster, apps, SimServices.WithPostgres(
         new() { Web = "orders" }, "orders"));
+    bool _isLinked;
 
-    public override async Task SetUpAsync(SimNode node)
+    public override int Level => ChainLevel.Defaults;
+
+    public override Task DeployAsync(SimNode node) => Client.DeployAsync(node);
+
+    public override async Task WriteAsync(SimNode node, string record)
+    {
+        if (!_isLinked)
+            await LinkAsync(node);
+        _isLinked = true;
+        await Client.WriteAsync(node, record);
+    }
+
+    public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
+        => Client.ReadAsync(node, wanted);
+
+    ProcessPart Client => new(Name, Cluster, apps, new() { Web = App });
+
+    async Task LinkAsync(SimNode node)
     {
         apps.Processes.Programs[App] = process => process.ServeAsync(
             record => apps.Processes.CallAsync(process, $"{Service}.{_data.App}{AppLink.Domain}", record));
@@ -114,13 +134,4 @@ sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
         await DeployAsync(node);
         await CallAsync(node, ProcessCalls.Link(App, new(_data.App, Service)));
     }
-
-    public override Task DeployAsync(SimNode node) => Client.DeployAsync(node);
-
-    public override Task WriteAsync(SimNode node, string record) => Client.WriteAsync(node, record);
-
-    public override Task<IEnumerable<string>> ReadAsync(SimNode node, string[] wanted)
-        => Client.ReadAsync(node, wanted);
-
-    ProcessPart Client => new(Name, Cluster, apps, new() { Web = App });
 }
