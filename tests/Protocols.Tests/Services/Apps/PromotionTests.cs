@@ -91,6 +91,25 @@ public sealed class PromotionTests : BuildTest
         };
     }
 
+    [Theory]
+    [InlineData("postgres:16")]
+    [InlineData("postgres:18")]
+    public void An_image_that_would_not_open_the_data_of_the_target_is_refused(string image)
+    {
+        var live = Compose("postgres:17");
+
+        var refusal = Assert.Throws<Refusal>(() => PromotionRules.Apply(Compose(image), live, takesSettings: false));
+
+        Assert.Matches("data of PostgreSQL 17", refusal.Message);
+        Assert.NotNull(PromotionRules.Apply(Compose("postgres:17.5"), live, takesSettings: false).Process);
+
+        static AppManifest Compose(string reference)
+        {
+            var data = new ServiceMount(MountKind.Volume, PostgresServer.DefaultData) { Source = "volumes/db" };
+            return Production with { Process = new() { Stack = new([new("db", reference) { Mounts = [data] }]) } };
+        }
+    }
+
     [Fact]
     public void An_image_keeps_the_folders_and_the_services_of_its_target()
     {

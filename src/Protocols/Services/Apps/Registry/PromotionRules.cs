@@ -17,6 +17,11 @@ static class PromotionRules
         if (source.Process?.Stack is { } stack && source.Process.IsCompose
             && !stack.Services.Select(NameOf).ToHashSet().SetEquals(target.Process!.Stack!.Services.Select(NameOf)))
             throw Misfit(source, target, "the two have different services");
+        if (target.Process is { IsCompose: true, Stack: { } own })
+        {
+            StackHazards.RequireNone(
+                target.Name, own, own with { Services = [.. WithImages(own, source.Process!.Stack!)] });
+        }
         return target with
         {
             Main = source.Main,
