@@ -151,6 +151,16 @@ public sealed class DeployTokenFieldTests
     }
 
     [Fact]
+    public void The_scope_app_does_not_drop_strict_isolation_by_creating_its_app_again()
+    {
+        var strict = new AppManifest { Name = "shop", Process = ProcessWorld.Web with { IsStrict = true } };
+        var lax = strict with { Process = ProcessWorld.Web with { IsStrict = false } };
+
+        DeployTokenRules.Check("shop", live: null, strict, isManager: true);
+        Assert.Throws<Refusal>(() => DeployTokenRules.Check("shop", live: null, lax, isManager: true));
+    }
+
+    [Fact]
     public void A_token_updates_the_image_of_a_service()
     {
         var next = App with { Reference = "shop:2", Image = Image with { Volumes = ["/data"] }, Command = ["serve"] };

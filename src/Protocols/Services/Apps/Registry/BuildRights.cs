@@ -83,6 +83,7 @@ static class BuildRights
 
     static bool IsOpenToAdmin(BuildRow build, string setting)
         => setting is "process" or "database" or "volume" or "limits.volume" or "outbound" or "the web service"
+            || setting == DeployTokenRules.LaxProcess
             || setting.Split('.') is ["services", _] or ["services", _, "volumes"]
             || (setting == "the image's USER" && build.Flags.Contains($"{BuildFlags.Build}=dockerfile"))
             || (setting == "http.public" && build.Flags.Contains(BuildFlags.Public));

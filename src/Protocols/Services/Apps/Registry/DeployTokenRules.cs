@@ -5,6 +5,10 @@ namespace QuilActors.Protocols.Services.Apps;
 /// add what <see cref="StaysInApp"/>.</summary>
 static class DeployTokenRules
 {
+    /// <summary>The gain of an app that was no process app. A token could have removed or replaced a strict one.
+    /// </summary>
+    public const string LaxProcess = "a process without strict-isolation";
+
     /// <param name="app">The token's apps, with commas; null for a caller without such a token.</param>
     /// <param name="live">Null if the app is new.</param>
     /// <param name="isManager">Whether the token has the scope <c>app:</c>.</param>
@@ -48,6 +52,7 @@ static class DeployTokenRules
             (RunsProcesses(next) && !RunsProcesses(live), "process"),
             (next.Process is { HasOwnCode: true } && live.Process is { HasOwnCode: false }, "process"),
             (next.Process is { IsStrict: not true } && live.Process is { IsStrict: true }, "strict-isolation"),
+            (next.Process is { IsStrict: false } && live.Process is null, LaxProcess),
             (live.Process is { } before && next.Process is { } after && GainsUser(before, after), "the image's USER"),
             (next.Process?.Tcp?.Except(live.Process?.Tcp ?? []).Any() == true, "tcp"),
             (next.Process?.HasDatabase == true && live.Process?.HasDatabase != true, "database"),
