@@ -139,7 +139,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         if (!isForSite || response is not { Status: 404, ContentLength: null or 0 }
             || !await sites.TryServeNotFoundAsync(http, app))
         {
-            await ResponseBody.SendAsync(http, app.Manifest.Http.IsUncompressed == true ? response.Body
+            await ResponseBody.SendAsync(http, ResponseCompression.IsOff(http, app) ? response.Body
                 : ResponseCompression.Apply(http, response.Body));
         }
     }

@@ -65,7 +65,7 @@ sealed class ProcessProxy : IDisposable
         var transformer = new ClientTransformer(app.Manifest.Http.IsPublic && app.PasswordHash is null, _hosts, host)
         {
             Request = request,
-            Compression = app.Manifest.Http.IsUncompressed == true ? null : _compression,
+            Compression = ResponseCompression.IsOff(http, app) ? null : _compression,
         };
         if (await ForwardAsync(http, request, transformer) is { } failure)
             throw AppHttpError.Of(failure, app.Name);

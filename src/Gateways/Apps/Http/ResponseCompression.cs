@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using QuilActors.Gateways.Http1;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
 
@@ -19,6 +20,10 @@ sealed class ResponseCompression
         ["Content-Encoding", "Content-Range", "Content-MD5", "Content-Digest", "Repr-Digest", "Digest", "Trailer"];
 
     int _open;
+
+    /// <summary>An app's password is a credential too, but has left the request by now.</summary>
+    public static bool IsOff(HttpContext http, DeployedApp app)
+        => app.Manifest.Http.IsUncompressed == true || (app.PasswordHash is not null && IsForeign(http.Request));
 
     /// <summary>For a whole body in memory, once the response has its headers.</summary>
     public static ReadOnlyMemory<byte> Apply(HttpContext http, ReadOnlyMemory<byte> body)
@@ -53,10 +58,11 @@ sealed class ResponseCompression
         if (!Mentions(headers.Vary, HeaderNames.AcceptEncoding))
             headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
         // BREACH: another site could guess a secret of the page from its compressed length.
-        var isForeign = given["Sec-Fetch-Site"] is ["cross-site" or "same-site"]
-            && (given.Cookie.Count > 0 || given.Authorization.Count > 0);
-        return isForeign ? null : ContentCoding.Choose(given);
+        var hasCredentials = given.Cookie.Count > 0 || given.Authorization.Count > 0;
+        return hasCredentials && IsForeign(http.Request) ? null : ContentCoding.Choose(given);
     }
+
+    static bool IsForeign(HttpRequest request) => request.Headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"];
 
     static bool MayCompress(HttpResponse response)
     {

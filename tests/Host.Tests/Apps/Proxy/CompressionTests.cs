@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http1;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Apps;
@@ -32,6 +33,23 @@ public sealed class CompressionTests
         var body = ResponseCompression.Apply(http, Encoding.ASCII.GetBytes(Page));
         Assert.Equal(coding, http.Response.Headers.ContentEncoding.SingleOrDefault());
         Assert.Equal(coding == "br", body.Length < Page.Length);
+    }
+
+    [Theory]
+    [InlineData(true, "cross-site", "hash")]
+    [InlineData(false, "same-origin", "hash")]
+    [InlineData(false, "cross-site", null)]
+    public void The_password_of_an_app_counts_as_a_credential(bool isOff, string site, string? hash)
+    {
+        var app = new DeployedApp
+        {
+            Serial = 1,
+            Version = 1,
+            User = IAppObjects.Root,
+            Manifest = new() { Name = "shop" },
+            PasswordHash = hash,
+        };
+        Assert.Equal(isOff, ResponseCompression.IsOff(Exchange($"Sec-Fetch-Site: {site}", Html), app));
     }
 
     [Fact]
