@@ -105,6 +105,17 @@ public sealed class PostgresTests
     }
 
     [Fact]
+    public void The_services_of_code_that_is_scaled_to_zero_return_after_a_maintenance()
+    {
+        Start();
+        _world.Apply(Scale(0));
+
+        _world.Apply(AppCalls.ChangePostgresPassword(Name));
+
+        Assert.True(Assert.Single(_world.Plan.MainInstances()).HoldsServices);
+    }
+
+    [Fact]
     public void Below_the_level_nothing_is_stored_that_an_older_leader_would_drop()
     {
         Start();

@@ -243,13 +243,15 @@ sealed class ProcessService(TableTransaction tx, Input input)
             return [];
         if (!RolloutRules.MaySwitch(Plan, instance.Id))
             throw ProcessCalls.PlanChanged();
+        var wasSeparate = Plan is { Live.RollsCode: true, Rollout.Maintenance: not null };
         PostgresChanges.BeforeSwitch(tx, App, Plan.Rollout!.Maintenance);
         if (_request.Migration is { } migration)
             DatabaseLog.Commit(tx, migration);
         Rollouts.Switch(_request.Note);
         Plan = Plan with { Completed = _request.Status?.Completed };
         Commit(Plan.With(instance with { Status = new(InstanceState.Ready), Since = tx.Now }));
-        if (Rollouts.MustSeparateCode && !App.IsDisabled)
+        // Code that is scaled to 0 would take the services with it.
+        if ((Rollouts.MustSeparateCode || (wasSeparate && !Plan.MainInstances().Any())) && !App.IsDisabled)
             Rollouts.Restart();
         return [];
     }
