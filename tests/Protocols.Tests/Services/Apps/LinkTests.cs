@@ -41,6 +41,19 @@ public sealed class LinkTests
     }
 
     [Fact]
+    public void Until_the_level_has_risen_a_scaled_worker_that_takes_the_volume_does_not_restart_for_ever()
+    {
+        _world.Level = ChainLevel.Floor;
+        var both = Shop with { Workers = new Dictionary<string, string> { ["worker"] = "work" } };
+        _world.Apply(Deploy(both));
+        _world.Apply(Scale(3, "worker"));
+
+        _world.Apply(Deploy(both with { Web = null }));
+
+        Assert.Equal("worker.1", Assert.Single(_world.Plan.MainInstances()).Name);
+    }
+
+    [Fact]
     public void A_rollout_of_code_keeps_the_primary_and_its_token_and_one_of_a_service_does_not()
     {
         Start();

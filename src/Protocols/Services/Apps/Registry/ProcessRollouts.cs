@@ -34,7 +34,7 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
 
     /// <summary>Whether more instances are wanted than the one that holds the services too. A restart parts them.
     /// </summary>
-    public bool MustSeparateCode => Plan.Live is { RollsCode: false } live
+    public bool MustSeparateCode => tx.Level >= ChainLevel.Defaults && Plan.Live is { RollsCode: false } live
         && ProcessOf(live) is { MayRollCode: true } code
         && Plan.Scale.GetValueOrDefault(code.MainType, code.Instances ?? 1) > 1;
 
