@@ -163,6 +163,18 @@ public sealed class HostAssignmentTests : HostedTest
         World.Move(Copy, null).Open();
     }
 
+    [Fact]
+    public void An_app_token_cannot_leave_a_pool_by_a_removal()
+    {
+        var token = AccessKeyOwner.Deployer(Notes, isManager: true);
+        Assert.Equal(Refusal.Denied, World.Ask(AppCalls.Remove(Notes, withData: false, token)).Code);
+        Assert.Equal(Refusal.Denied, World.Ask(AppCalls.Remove(Notes, withData: true, token, purges: true)).Code);
+
+        World.Ask(AppCalls.Remove(Notes, withData: false)).Open();
+
+        Assert.Equal(Refusal.Denied, World.Ask(AppCalls.Remove(Notes, withData: true, token, purges: true)).Code);
+    }
+
     DeployedApp Given(Bytes32 host, string app) => World.Assignment(host).Apps.Changed.Single(one => one.Name == app);
 
     AccessKeyOwner? Find(IReadOnlyDictionary<string, string> variables)

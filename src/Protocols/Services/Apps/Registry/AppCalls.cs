@@ -123,7 +123,13 @@ static class AppCalls
 
     /// <param name="purges">See <see cref="DataFate.Purged"/>.</param>
     public static Call Remove(string name, bool withData, AccessKeyOwner? user = null, bool purges = false)
-        => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData || purges, ["Purges"] = purges }, user);
+        => Of(nameof(Remove), new()
+        {
+            ["Name"] = name,
+            ["WithData"] = withData || purges,
+            ["Purges"] = purges,
+            ["OnlyApp"] = user?.OnlyApp,
+        }, user);
 
     public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(answer.Open());
 

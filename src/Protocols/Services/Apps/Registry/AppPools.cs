@@ -48,6 +48,18 @@ static class AppPools
             throw rollouts.Busy($"moving to {Describe(rollout.Generation.Pool)}");
     }
 
+    /// <summary>The next deploy after a removal would run on the members.</summary>
+    public static void RequireTokenMayRemove(TableTransaction tx, string name)
+    {
+        var movesTo = AppRows.Find(tx, name) is { } app
+            ? ProcessRows.Plan(tx, app.Serial)?.Rollout?.Generation.Pool : null;
+        if ((Of(tx, name) ?? movesTo) is not null || AdoptsHostedData(tx, name))
+        {
+            throw new Refusal(Refusal.Denied, "only an administrator removes an app of a pool, or its kept data; "
+                + $"`quil app disable {name}` stops an app");
+        }
+    }
+
     public static void RequireRunnable(AppRow app, AppManifest manifest, string? pool)
     {
         if (pool is null || manifest.Process is not null)

@@ -46,7 +46,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         nameof(AppCalls.SetPassword) => Edit(app => app with { PasswordHash = input.Text("Hash") }),
         nameof(AppCalls.Unseal) => Edit(static app => app.IsClosed == true ? app with { IsClosed = null }
             : throw new Refusal(Refusal.Invalid, $"'{app.Name}' is not a sealed branch")),
-        nameof(AppCalls.Remove) => RegistryJson.ToNode(RemoveKeptDatabase() ?? Remove(App("DeleteFunction"))),
+        nameof(AppCalls.Remove) => RegistryJson.ToNode(Remove()),
         nameof(AppCalls.Describe) => RegistryJson.ToNode(Describe(App("GetFunction"))),
         nameof(AppCalls.List) => RegistryJson.ToNode(List()),
         // These responses contain secrets.
@@ -333,6 +333,13 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             rollouts.Fail("Cancelled: the app was disabled");
         rollouts.Commit();
         return RegistryJson.ToNode(new AppUpdate(rollouts.App, AppRows.Manifest(tx, app), []));
+    }
+
+    AppUpdate Remove()
+    {
+        if (input.Text("OnlyApp") is not null)
+            AppPools.RequireTokenMayRemove(tx, input.Required("Name"));
+        return RemoveKeptDatabase() ?? Remove(App("DeleteFunction"));
     }
 
     AppUpdate Remove(AppRow app)
