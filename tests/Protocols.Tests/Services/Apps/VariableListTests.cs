@@ -272,6 +272,29 @@ public sealed class VariableListTests : BuildTest
             new() { Set = new Dictionary<string, VariableSetting> { ["KEY"] = new(value) { IsPlain = true } } }));
     }
 
+    [Fact]
+    public void An_app_token_changes_the_running_app_and_nothing_that_builds_read()
+    {
+        Set("KEY", "one", forBuilds: true);
+        Assert.Equal(Refusal.Denied, World.Ask(ByToken(new("early"))).Code);
+        World.Apply(AppCalls.Deploy(Server));
+        var listed = World.Rows[VariableList.Prefix + "shop"];
+        Call[] refused =
+        [
+            ByToken(new("two", ForBuilds: true)), ByToken(new("two") { IsPlain = true }),
+            ByToken(new(ForBuilds: false)), ByToken(new("two"), isDeferred: true),
+        ];
+        Assert.All(refused, call => Assert.Equal(Refusal.Denied, World.Ask(call).Code));
+
+        World.Apply(ByToken(new("two")));
+
+        Assert.Equal("two", Live().Secrets["KEY"]);
+        Assert.Equal(listed, World.Rows[VariableList.Prefix + "shop"]);
+
+        static Call ByToken(VariableSetting setting, bool isDeferred = false) => VariableCalls.ChangeSecrets("shop",
+            new() { Set = new Dictionary<string, VariableSetting> { ["KEY"] = setting }, IsDeferred = isDeferred });
+    }
+
     void CancelRollout()
     {
         World.Ask(AppCalls.SetDisabled("shop", true)).Open();

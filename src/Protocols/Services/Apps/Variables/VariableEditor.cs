@@ -23,12 +23,7 @@ sealed class VariableEditor(TableTransaction tx, string name)
     /// </param>
     public AppUpdate Apply(VariableChange change, bool sparesBuildOnly = false)
     {
-        var (set, removed) = (change.Set ?? new Dictionary<string, VariableSetting>(), change.Remove ?? []);
-        // No message repeats an invalid name, since a common mistake is to pass NAME=VALUE.
-        if (!set.Keys.Concat(removed).All(static one => one is not null && ManifestRules.IsIdentifier(one)))
-            throw Input.Wrong("the name of a variable or secret", ManifestRules.Identifier);
-        if (set.Keys.Intersect(removed).FirstOrDefault() is { } both)
-            throw new Refusal(Refusal.Invalid, $"{both} cannot be both set and removed");
+        var (set, removed) = PartsOf(change);
         var changes = set.ToDictionary(static one => one.Key, one => EntryOf(one.Key, one.Value ?? new()));
         foreach (var variable in removed)
             changes[variable] = RemovalOf(variable, sparesBuildOnly);
@@ -43,6 +38,33 @@ sealed class VariableEditor(TableTransaction tx, string name)
             && !changes.Values.Any(static one => one.IsPending);
         var update = Store(changes, change.IsDeferred || changesOnlyReach);
         return update with { Notes = [.. update.Notes, .. new VariableSurvey(tx, name).NotesOn(changes)] };
+    }
+
+    /// <summary>Changes only what the running app gets. Any entry of the list could steer an administrator's build,
+    /// if only through a reference in a Compose file.</summary>
+    public AppUpdate ApplyToSecrets(VariableChange change)
+    {
+        var (set, removed) = PartsOf(change);
+        if (_app is null || change.IsDeferred
+            || set.Values.Any(static one => one is not { Value: not null, ForBuilds: not true, IsPlain: not true }))
+        {
+            throw new Refusal(Refusal.Denied, "only an administrator sets variables that builds can read; this token "
+                + $"changes the secrets of a deployed app at once, as with `quil app secret set {name} NAME`");
+        }
+        var secrets = removed.Aggregate(Secrets, (all, one) => AppSecrets.With(all, Manifest, one, null));
+        return new ProcessRollouts(tx, _app.Serial).SetSecrets(
+            set.Aggregate(secrets, (all, one) => AppSecrets.With(all, Manifest, one.Key, one.Value.Value)));
+    }
+
+    static (IReadOnlyDictionary<string, VariableSetting> Set, IReadOnlyList<string> Removed) PartsOf(
+        VariableChange change)
+    {
+        var (set, removed) = (change.Set ?? new Dictionary<string, VariableSetting>(), change.Remove ?? []);
+        // No message repeats an invalid name, since a common mistake is to pass NAME=VALUE.
+        if (!set.Keys.Concat(removed).All(static one => one is not null && ManifestRules.IsIdentifier(one)))
+            throw Input.Wrong("the name of a variable or secret", ManifestRules.Identifier);
+        return set.Keys.Intersect(removed).FirstOrDefault() is { } both
+            ? throw new Refusal(Refusal.Invalid, $"{both} cannot be both set and removed") : (set, removed);
     }
 
     ListedVariable EntryOf(string variable, VariableSetting setting)
