@@ -145,14 +145,22 @@ sealed class DatabaseTools(
     public async Task<AppUpdate> UndoUpgradeAsync(string app, CancellationToken cancel)
     {
         var mark = AppCalls.Read<UpgradeMark>(await node.Services.AskAsync(AppCalls.FindUpgrade(app), cancel));
+        if (await node.Services.AskAsync(AppCalls.CheckUndoUpgrade(app), cancel)
+            is { Code: not AppCalls.CheckPassed } check)
+            check.Open();
         var change = await ChangeAsync(app, history =>
         {
             history.AcceptsAnyMajor = true;
             return RestoreAsync(history, ImageKind.Volume, new(mark.Sequence));
         }, cancel);
-        var update = AppCalls.ReadUpdate(
-            await node.Services.AskAsync(AppCalls.UndoUpgrade(app), CancellationToken.None));
+        var answer = await node.Services.AskAsync(AppCalls.UndoUpgrade(app), CancellationToken.None);
         var later = $"the later writes stay in the history, at position {change.Replaced.Head.Sequence - 1}";
+        if (answer.IsRefusal)
+        {
+            throw new Refusal(answer.Code, "the data went back, but PostgreSQL cannot start until its image does too: "
+                + $"{answer.Message}; then repeat `quil app postgres upgrade {app} --undo`; {later}");
+        }
+        var update = AppCalls.ReadUpdate(answer);
         return update with { Notes = [.. update.Notes, later] };
     }
 

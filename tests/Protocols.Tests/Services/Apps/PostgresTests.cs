@@ -92,6 +92,20 @@ public sealed class PostgresTests
     }
 
     [Fact]
+    public void The_check_of_an_undo_meets_its_refusals_and_changes_nothing()
+    {
+        Start();
+        _world.Apply(Upgrade(18));
+        var revision = _world.App.Revision;
+
+        Assert.Equal(AppCalls.CheckPassed, _world.Ask(AppCalls.CheckUndoUpgrade(Name)).Code);
+        Assert.Equal((revision, null), (_world.App.Revision, _world.Plan.Rollout));
+
+        _world.Ask(AppCalls.ChangePostgresPassword(Name)).Open();
+        Assert.Equal(AppCalls.Conflict, _world.Ask(AppCalls.CheckUndoUpgrade(Name)).Code);
+    }
+
+    [Fact]
     public void A_maintenance_runs_in_one_instance_and_the_others_return_afterwards()
     {
         Start();

@@ -33,8 +33,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             => RegistryJson.ToNode(UpgradePostgres(App(UpdateCode))),
         nameof(AppCalls.FindUpgrade) when tx.User == Call.Root
             => RegistryJson.ToNode(PostgresChanges.RequireUndo(tx, App(UpdateCode)).Mark),
-        nameof(AppCalls.UndoUpgrade) when tx.User == Call.Root => RegistryJson.ToNode(
-            ReplaceService(App(UpdateCode), PostgresChanges.RequireUndo(tx, App(UpdateCode)).Service)),
+        nameof(AppCalls.UndoUpgrade) when tx.User == Call.Root => RegistryJson.ToNode(UndoUpgrade(App(UpdateCode))),
+        nameof(AppCalls.CheckUndoUpgrade) when tx.User == Call.Root => CheckUndoUpgrade(App(UpdateCode)),
         nameof(AppCalls.ChangePostgresPassword) when tx.User == Call.Root
             => RegistryJson.ToNode(ChangePostgresPassword(App(UpdateSettings))),
         nameof(AppCalls.AddDomain) => AddDomain(input.Required("Domain"), redirect: null),
@@ -188,6 +188,14 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         var server = PostgresChanges.Require(tx, app, input.Text("Service"));
         var next = PostgresChanges.Upgraded(server, RegistryJson.From<StackService>(input.Object("Image")));
         return ReplaceService(app, next, new(MaintenanceKind.Upgrade, server.Name));
+    }
+
+    AppUpdate UndoUpgrade(AppRow app) => ReplaceService(app, PostgresChanges.RequireUndo(tx, app).Service);
+
+    JsonObject CheckUndoUpgrade(AppRow app)
+    {
+        UndoUpgrade(app);
+        throw new Refusal(AppCalls.CheckPassed, "the undo would succeed");
     }
 
     AppUpdate ReplaceService(AppRow app, StackService next, Maintenance? maintenance = null)
