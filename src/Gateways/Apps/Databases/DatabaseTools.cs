@@ -219,7 +219,7 @@ sealed class DatabaseTools(
             // An undo needs neither room nor a right checksum. The primary may need the space of the temporary copies.
             history.DeleteCopies();
             if (await history.ResolveAsync(at) is not { } sequence
-                || await history.Undo.TryLinkAsync(sequence) is not { } undone)
+                || await history.TryLinkAsync(sequence) is not { } undone)
                 throw;
             return new(undone, named == ImageKind.Database && undone.Head.Image.IsVolume ? FilesToo : null);
         }

@@ -14,6 +14,7 @@ sealed class HistoryEditor(
     static readonly TimeSpan LoanRenewal = TimeSpan.FromSeconds(10);
 
     readonly List<ITemporaryCopy> _copies = [];
+    bool _hasCheckedMajor;
 
     public DatabaseStore Store => store;
 
@@ -78,9 +79,24 @@ sealed class HistoryEditor(
     public async Task<DatabaseReplaced> ReplaceAsync(ITemporaryCopy copy, long? onlyAt = null)
     {
         if (copy is TemporaryVolume volume && !AcceptsAnyMajor && Rescue == RescueMode.None)
+        {
             await RequireSameMajorAsync(volume.Files);
+            _hasCheckedMajor = true;
+        }
         return await StoreAsync<DatabaseReplaced>(copy, (import, stored) => DatabaseToolCalls.Replace(
             new(app, import, stored.Image, stored.Objects) { OnlyAt = onlyAt, Shared = stored.Shared }));
+    }
+
+    /// <summary>For a state that could not be copied or stored. See <see cref="HistoryUndo.TryLinkAsync"/>.</summary>
+    public async Task<DatabaseReplaced?> TryLinkAsync(long sequence)
+    {
+        if (!AcceptsAnyMajor && !_hasCheckedMajor && await FindServersAsync() is [var server, ..])
+        {
+            throw new Refusal(AppCalls.Conflict, "nothing was changed: a full disk or a wrong checksum hides whether "
+                + $"those files are from PostgreSQL {server.Major}; if they are, run `quil app disable {app}`, repeat "
+                + "this command, and enable the app");
+        }
+        return await Undo.TryLinkAsync(sequence);
     }
 
     /// <summary>Stores the objects for a snapshot that has none yet.</summary>
@@ -144,10 +160,7 @@ sealed class HistoryEditor(
     async Task RequireSameMajorAsync(IVolumeFile files)
     {
         const int VersionBytesMax = 16;
-        var found = await node.Services.AskAsync(AppCalls.Get(app), cancel);
-        if (found.Code == AppRows.NoSuchApp || AppCalls.ReadApp(found) is not { IsDisabled: false } live)
-            return;
-        foreach (var server in PostgresServer.In(live.Manifest.Process))
+        foreach (var server in await FindServersAsync())
         {
             var path = $"{server.DataFolder}/PG_VERSION";
             using var content = new MemoryStream();
@@ -161,6 +174,14 @@ sealed class HistoryEditor(
                     + $"deploy version {major} with --force, and enable the app");
             }
         }
+    }
+
+    /// <returns>None if the app is disabled or removed.</returns>
+    async Task<List<PostgresServer>> FindServersAsync()
+    {
+        var found = await node.Services.AskAsync(AppCalls.Get(app), cancel);
+        return found.Code == AppRows.NoSuchApp || AppCalls.ReadApp(found) is not { IsDisabled: false } live ? []
+            : [.. PostgresServer.In(live.Manifest.Process)];
     }
 
     async Task<DatabaseReplaced> WhileStoppedAsync(Func<Task<DatabaseReplaced>> work)
