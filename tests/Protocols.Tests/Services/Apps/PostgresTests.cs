@@ -119,6 +119,20 @@ public sealed class PostgresTests
     }
 
     [Fact]
+    public void The_switch_to_a_new_password_withdraws_the_old_one()
+    {
+        Start();
+        _world.Apply(Scale(3));
+        _world.Ask(ProcessCalls.SharePassword(Caller(_world.Plan.Primary()!), "old")).Open();
+
+        _world.Ask(AppCalls.ChangePostgresPassword(Name)).Open();
+        Assert.Equal("old", _world.App.ServicePasswords[Name]);
+        _world.Settle();
+
+        Assert.Equal("", _world.App.ServicePasswords[Name]);
+    }
+
+    [Fact]
     public void The_services_of_code_that_is_scaled_to_zero_return_after_a_maintenance()
     {
         Start();

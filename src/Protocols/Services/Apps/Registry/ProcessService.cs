@@ -232,9 +232,15 @@ sealed class ProcessService(TableTransaction tx, Input input)
     {
         if (instance != Plan.Primary())
             throw ProcessCalls.PlanChanged();
-        if (ServicePasswords.TrySave(tx, App.Serial, _request.Password!))
-            AppLinks.SourcesOf(tx, App).Prepend(App).ToList().ForEach(app => AppFeed.Republish(tx, app));
+        PublishPassword(_request.Password!);
         return [];
+    }
+
+    void PublishPassword(string password)
+    {
+        var owner = AppRows.Require(tx, App.Name);
+        if (ServicePasswords.TrySave(tx, owner.Serial, password))
+            AppLinks.SourcesOf(tx, owner).Prepend(owner).ToList().ForEach(app => AppFeed.Republish(tx, app));
     }
 
     JsonObject Switch(AppInstance instance)
@@ -244,6 +250,7 @@ sealed class ProcessService(TableTransaction tx, Input input)
         if (!RolloutRules.MaySwitch(Plan, instance.Id))
             throw ProcessCalls.PlanChanged();
         var wasSeparate = Plan is { Live.RollsCode: true, Rollout.Maintenance: not null };
+        var hasNewPassword = Plan.Rollout!.Maintenance?.Kind == MaintenanceKind.Password;
         PostgresChanges.BeforeSwitch(tx, App, Plan.Rollout!.Maintenance);
         if (_request.Migration is { } migration)
             DatabaseLog.Commit(tx, migration);
@@ -253,6 +260,9 @@ sealed class ProcessService(TableTransaction tx, Input input)
         // Code that is scaled to 0 would take the services with it.
         if ((Rollouts.MustSeparateCode || (wasSeparate && !Plan.MainInstances().Any())) && !App.IsDisabled)
             Rollouts.Restart();
+        // Code that starts from now on waits until the primary has shared the new one.
+        if (hasNewPassword)
+            PublishPassword("");
         return [];
     }
 }
