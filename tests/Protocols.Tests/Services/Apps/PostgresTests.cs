@@ -149,7 +149,11 @@ public sealed class PostgresTests
         Start();
         _world.Level = ChainLevel.Defaults - 1;
 
-        Call[] calls = [Upgrade(18), AppCalls.ChangePostgresPassword(Name), Deploy(Process(Service(18)))];
+        Call[] calls =
+        [
+            Upgrade(18), AppCalls.ChangePostgresPassword(Name), Deploy(Process(Service(18))),
+            Deploy(Process(Service(17)) with { Web = null }),
+        ];
 
         Assert.All(calls, call => Assert.Matches("needs chain level", _world.Ask(call).Message));
         Assert.Matches("for good", AppCalls.ReadUpdate(_world.Ask(AppCalls.Remove(Name, withData: true))).Notes[0]);
