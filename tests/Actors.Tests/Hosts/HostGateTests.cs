@@ -50,7 +50,7 @@ public sealed class HostGateTests : VirtualTest
         _objects.Contents[list]
             = ObjectList.EncodePlain(keys.Append(foreign).Select(one => new ListedObject(one, 9, false)));
         keys[^3..].Append(foreign).ToList().ForEach(key => _objects.Contents[key] = [1]);
-        _world.Ask(AppCalls.Remove(Shop, withData: true)).Open();
+        _world.Ask(AppCalls.Remove(Shop, withData: true, purges: true)).Open();
         _world.Skip(35);
         var store = new DatabaseStore(Table(call => Task.FromResult(_world.Ask(call))), _objects, default);
 
