@@ -19,7 +19,8 @@ sealed class AppLinkEndpoints(AdminContext context) : ICommandPalette
 
     async Task<AppUpdate> ChangeAsync(HttpContext http, Func<string, LinkChoice, Call> call)
     {
-        var choice = new LinkChoice(http.PathValue(AppLinkRoutes.Other), http.OptionalText(AppLinkRoutes.Service));
+        var choice = new LinkChoice(
+            AppRequests.OtherName(http, AppLinkRoutes.Other), http.OptionalText(AppLinkRoutes.Service));
         return AppCalls.ReadUpdate(
             await context.Services!.AskAsync(call(AppRequests.Name(http), choice), http.RequestAborted));
     }
