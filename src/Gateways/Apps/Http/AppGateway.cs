@@ -57,7 +57,7 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
                 throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (HostRedirects.Find(app, host) is { } target)
                 Redirect(http, target);
-            else if (app.IsInMaintenance || app.IsDisabled)
+            else if (!app.TakesVisitors)
                 await AppHttpError.Closed(app).SendAsync(http, app);
             else if (app.Manifest.Process is null || app.Manifest is { Process.HasWeb: false, Site: not null })
                 await ServeAsync(http, app, host);

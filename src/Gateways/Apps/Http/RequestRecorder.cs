@@ -52,8 +52,7 @@ sealed class RequestRecorder(Func<RequestLog?> log, RequestDelegate next)
             ? EndedRequest.Abandoned : response.StatusCode;
         var lateError = notes.LateError ?? (!isStream && IsCutShort(http, app) ? nameof(CallOutcome.RunnerLost) : null);
         var error = lateError ?? response.Headers[AppHttpError.CodeHeader];
-        var isOpen = app is { IsDisabled: false, IsInMaintenance: false };
-        var isFailed = lateError is not null || (isOpen && (status >= 500 || (status, error) is (429, { })));
+        var isFailed = lateError is not null || (app.TakesVisitors && (status >= 500 || (status, error) is (429, { })));
         var request = new EndedRequest(http.Request.Method, S3Request.TargetOf(http), status, isFailed, notes.Wait,
             isStream ? notes.Responded!.Value : duration);
         if (log.Count(app, request) is not { } part)

@@ -73,7 +73,7 @@ sealed record DirectResponse(DeployedApp App, string Label, int Status, string? 
     public string? Cause { get; init; }
 
     /// <summary>Whether it counts as a failed call, because neither the client nor the operator caused it.</summary>
-    public bool IsFailure => Status is 429 or >= 500 && App is { IsDisabled: false, IsInMaintenance: false };
+    public bool IsFailure => Status is 429 or >= 500 && App.TakesVisitors;
 }
 
 /// <summary>The version of an app that a node serves, and its calls since the node started.</summary>

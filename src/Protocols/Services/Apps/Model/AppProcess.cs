@@ -97,6 +97,9 @@ sealed record AppProcess
 
     public bool IsCompose => !HasOwnCode && !Stack!.Services.Any(service => service.IsApp || service.Exports.Count > 0);
 
+    /// <summary>Whether it is only a database or another add-on, to which other apps are linked.</summary>
+    public bool HasOnlyAddOns => !HasOwnCode && !IsCompose && !Stack!.Services.Any(service => service.IsApp);
+
     public bool HasWeb => Web is not null || (Image is not null && !IsImageOfWorkers) || Stack?.Web is not null;
 
     /// <summary>Whether its image has no command, and only provides the runtime of its workers.</summary>

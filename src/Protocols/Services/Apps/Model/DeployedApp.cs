@@ -44,6 +44,9 @@ sealed class DeployedApp
 
     public bool IsInMaintenance { get; init; }
 
+    /// <summary>False if the operator keeps them out, so that an error is no failure.</summary>
+    public bool TakesVisitors => !IsDisabled && !IsInMaintenance;
+
     /// <summary>The HTML of its own pages, by the names in <see cref="AppPages"/>; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Pages { get; init; }
 

@@ -36,8 +36,7 @@ static class ProcessRules
     {
         _ when manifest.Triggers.Any(static one => one.TimeZone is not null) => "a schedule's time-zone",
         { IsJava: true } => "a Java build",
-        { HasOwnCode: false, IsCompose: false, Stack: { } stack } when !stack.Services.Any(static one => one.IsApp)
-            => "--no-code",
+        { HasOnlyAddOns: true } => "--no-code",
         { Scratch: not null } => "scratch",
         { StopTime: not null } => "process.stop-time",
         { Instances: > 1, IsStateful: true } => "process.instances beside a service",

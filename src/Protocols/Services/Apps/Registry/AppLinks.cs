@@ -19,7 +19,7 @@ static class AppLinks
         link = link with { Ports = [.. link.Ports.Union(earlier?.Ports ?? []).Order()] };
         List<AppLink> links = earlier is null ? [.. app.Links ?? [], link]
             : [.. app.Links!.Select(one => ReferenceEquals(one, earlier) ? link : one)];
-        tx.PutIndex(IndexOf(target.Serial) + TableTransaction.Sorted(app.Serial));
+        tx.PutIndex(KeyOf(target.Serial, app));
         if (links.Count > LinksMax || link.Ports.Count > StackRules.ItemsMax
             || tx.Rows.CountUnder(IndexOf(target.Serial)) > SourcesMax)
         {
@@ -48,7 +48,7 @@ static class AppLinks
             throw new Refusal(NoSuchLink, $"'{app.Name}' has no such link; see `quil app show {app.Name}`");
         var kept = app.Links!.Except(removed).ToList();
         if (!kept.Exists(one => one.Serial == first.Serial))
-            tx.Remove(IndexOf(first.Serial) + TableTransaction.Sorted(app.Serial));
+            tx.Remove(KeyOf(first.Serial, app));
         return new(AppFeed.Save(tx, app with { Links = kept is [] ? null : kept }), AppRows.Manifest(tx, app),
             removed.Exists(one => one.HasExports) ? [$"'{app.Name}' has seen the password of '{first.App}'"] : []);
     }
@@ -69,7 +69,7 @@ static class AppLinks
                 + $"`quil app link rm {source.Name} {app.Name}`");
         }
         foreach (var link in app.Links ?? [])
-            tx.Remove(IndexOf(link.Serial) + TableTransaction.Sorted(app.Serial));
+            tx.Remove(KeyOf(link.Serial, app));
     }
 
     static void RequireLinkable(TableTransaction tx, AppRow app, AppRow target)
@@ -114,4 +114,6 @@ static class AppLinks
     }
 
     static string IndexOf(long target) => AppRows.RegistryPrefix(target) + "linked/";
+
+    static string KeyOf(long target, AppRow source) => IndexOf(target) + TableTransaction.Sorted(source.Serial);
 }

@@ -76,7 +76,7 @@ static class PromotionRules
     {
         null => manifest.Main is null ? "a site" : "a Wasm app",
         { IsCompose: true } => "a Compose project",
-        { HasOwnCode: false, Stack: { } stack } when !stack.Services.Any(static one => one.IsApp) => NoCode,
+        { HasOnlyAddOns: true } => NoCode,
         { HasOwnCode: false } => "an image that runs as a stack",
         { HasDatabase: true } => "a process app with a SQLite database",
         _ => "a process app",
