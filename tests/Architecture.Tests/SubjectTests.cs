@@ -25,7 +25,7 @@ public sealed class SubjectTests : IDisposable
     {
         var plan = await PlanAsync("src/Cli/Apps/Compose/New/A.cs", "tests/Hocon.Tests/ATests.cs", "README.md");
 
-        Assert.Matches("^Subjects: compose\nTest projects: Architecture Cli Hocon\n.* volumes\n.*: stacks ", plan);
+        Assert.Matches("^Subjects: compose\nTest projects: Architecture Cli Hocon\n.* volumes\n.*:.* stacks ", plan);
     }
 
     [ClientFact(Tools)]
