@@ -19,7 +19,16 @@ sealed partial class PathPatterns(IEnumerable<string> lines)
 
     /// <returns>True if a pattern omits the path, false if one with <c>!</c> keeps it, and otherwise null.</returns>
     public bool? Decide(string path, bool isFolder)
-        => !_rules.FindLast(rule => (isFolder || !rule.IsForFolders) && rule.Pattern.IsMatch(path))?.Keeps;
+    {
+        var name = path.AsSpan(path.LastIndexOf('/') + 1);
+        for (var at = _rules.Count - 1; at >= 0; at--)
+        {
+            var rule = _rules[at];
+            if ((isFolder || !rule.IsForFolders) && rule.Matches(rule.IsForNames ? name : path))
+                return !rule.Keeps;
+        }
+        return null;
+    }
 
     /// <summary>Whether the path or a folder above it is omitted.</summary>
     public bool Covers(string path, bool isFolder) => Omits(path, isFolder)
@@ -28,12 +37,13 @@ sealed partial class PathPatterns(IEnumerable<string> lines)
     static Rule Parse(string line)
     {
         var glob = line.TrimStart('!').TrimEnd('/');
-        var start = glob.Contains('/', StringComparison.Ordinal) ? "^" : "(^|/)";
+        var isForNames = !glob.Contains('/', StringComparison.Ordinal);
         glob = glob is ['.', '/', .. var rest] ? rest : glob.TrimStart('/');
         try
         {
-            var pattern = new Regex($"{start}{Token().Replace(glob, Translate)}$", RegexOptions.None, MatchMax);
-            return new(pattern, line[0] == '!', line[^1] == '/');
+            var pattern = new Regex($"^{Token().Replace(glob, Translate)}$", RegexOptions.None, MatchMax);
+            var start = glob.IndexOfAny(['*', '?', '[', '\\']) is >= 0 and var special ? glob[..special] : glob;
+            return new(pattern, start, line[0] == '!', line[^1] == '/', isForNames);
         }
         catch (RegexParseException)
         {
@@ -52,5 +62,10 @@ sealed partial class PathPatterns(IEnumerable<string> lines)
         var literal => Regex.Escape(literal),
     };
 
-    sealed record Rule(Regex Pattern, bool Keeps, bool IsForFolders);
+    /// <param name="Start">The pattern's literal beginning, which rules out most paths quickly.</param>
+    sealed record Rule(Regex Pattern, string Start, bool Keeps, bool IsForFolders, bool IsForNames)
+    {
+        public bool Matches(ReadOnlySpan<char> text)
+            => text.StartsWith(Start, StringComparison.Ordinal) && Pattern.IsMatch(text);
+    }
 }

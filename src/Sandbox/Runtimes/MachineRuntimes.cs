@@ -44,9 +44,9 @@ sealed class MachineRuntimes
     /// <summary>False once a program or package has been installed or removed.</summary>
     public bool IsCurrent => _folders.All(one => ChangeTimeOf(one.Folder) == one.Changed);
 
-    public static Task<MachineRuntimes> FindAsync(CancellationToken cancel) => FindAsync(Programs.SearchPath, cancel);
-
-    public static async Task<MachineRuntimes> FindAsync(string searchPath, CancellationToken cancel)
+    /// <param name="isWanted">Chooses runtimes by their names; null for all.</param>
+    public static async Task<MachineRuntimes> FindAsync(
+        string searchPath, CancellationToken cancel, Predicate<string>? isWanted = null)
     {
         var found = await Task.WhenAll(
             FirstAsync(InstalledRuntime.Node, ["-p", @"process.execPath + '\n' + process.versions.node"], ParseNode),
@@ -56,7 +56,7 @@ sealed class MachineRuntimes
 
         async Task<RuntimeLocation?> FirstAsync(string name, string[] query, Func<string[], RuntimeLocation?> parse)
         {
-            foreach (var program in Programs.Find(name, searchPath))
+            foreach (var program in isWanted?.Invoke(name) == false ? [] : Programs.Find(name, searchPath))
             {
                 if (await Programs.QueryAsync(program, query, cancel) is { } lines && parse(lines) is { } location)
                     return location;

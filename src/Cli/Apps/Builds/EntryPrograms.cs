@@ -12,8 +12,9 @@ static class EntryPrograms
     {
         var programs = commands.Select(static command => command.Split(' ')[0])
             .Select(static word => word is ['.', '/', .. var path] ? path : word).ToHashSet();
-        foreach (var (path, file) in files.Where(entry => entry.Length > 0 && programs.Contains(entry.Path)))
+        foreach (var entry in files.Where(one => programs.Contains(one.Path) && one.Length > 0))
         {
+            var (path, file) = (entry.Path, entry.Info);
             if (!OperatingSystem.IsWindows() && !file.UnixFileMode.HasFlag(UnixFileMode.UserExecute))
             {
                 say($"{path} is deployed as an executable file");
@@ -27,6 +28,7 @@ static class EntryPrograms
                 say($"{path} is deployed with Unix line endings");
                 File.WriteAllText(file.FullName, text.Replace("\r\n", "\n", StringComparison.Ordinal), Encoding.Latin1);
             }
+            entry.Refresh();
         }
     }
 }

@@ -174,7 +174,8 @@ sealed partial class ProcessBuilder(ProcessProject project, BuildFolder folder, 
         var needed = Needed(toolchains, process);
         AddShims(process);
         var defaults = DefaultsOf(toolchains, process, hasDatabase);
-        var local = needed.Count == 0 ? [] : (await MachineRuntimes.FindAsync(cancel)).Installed;
+        var local = (await MachineRuntimes.FindAsync(
+            Programs.SearchPath, cancel, name => needed.Exists(one => one.Runtime == name))).Installed;
         var runtimes = needed.ConvertAll(toolchain => toolchain.Requirement(
             local.FirstOrDefault(one => one.Name == toolchain.Runtime) ?? new(toolchain.Runtime!, "", [])));
         return Pack(process with { Defaults = defaults, Runtimes = runtimes }, toolchains, cancel);

@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace QuilActors.Cli.Apps;
 
 /// <summary>Reads the files by which a project is recognized. Paths are relative to the folder.</summary>
@@ -54,33 +56,40 @@ sealed record SourceFolder(string Root)
     /// <summary>Lists files, links and folders in a stable order, each folder before its contents. It follows no link.
     /// </summary>
     /// <param name="omits">An omitted folder is not entered.</param>
-    public IEnumerable<TreeEntry> Walk(Func<TreeEntry, bool> omits) => Walk("", omits);
+    public IEnumerable<TreeEntry> Walk(Func<TreeEntry, bool> omits) => Walk(ListBackwards(""), omits);
+
+    /// <summary>The same for one entry and all that lies in it.</summary>
+    public IEnumerable<TreeEntry> Walk(string path, Func<TreeEntry, bool> omits) => Walk([path], omits);
 
     /// <summary>A link's target in a form that stays valid when the folder moves; null if it lies outside.</summary>
     public string? RelativeTarget(TreeEntry link)
     {
-        var parent = Path.GetDirectoryName(link.Info.FullName)!;
+        var parent = Path.GetDirectoryName(link.FullName)!;
         var target = Path.GetFullPath(link.LinkTarget!, parent);
         return Path.GetRelativePath(Root, target).Split(Path.DirectorySeparatorChar)[0] == ".." ? null
             : Path.IsPathRooted(link.LinkTarget) ? Path.GetRelativePath(parent, target) : link.LinkTarget;
     }
 
-    IEnumerable<TreeEntry> Walk(string prefix, Func<TreeEntry, bool> omits)
-        => new DirectoryInfo(PathOf(prefix)).GetFileSystemInfos().OrderBy(info => info.Name, StringComparer.Ordinal)
-            .Select(info => new TreeEntry(prefix + info.Name, info)).Where(entry => !omits(entry))
-            .SelectMany(entry => entry.IsFolder ? Walk($"{entry.Path}/", omits).Prepend(entry) : [entry]);
-}
+    IEnumerable<TreeEntry> Walk(List<string> paths, Func<TreeEntry, bool> omits)
+    {
+        var (root, pending) = (Path.GetFullPath(Root), new Stack<string>(paths));
+        while (pending.TryPop(out var path))
+        {
+            var entry = new TreeEntry(path, Path.Join(root, path.Replace('/', Path.DirectorySeparatorChar)));
+            if (omits(entry))
+                continue;
+            yield return entry;
+            if (entry.IsFolder)
+                ListBackwards($"{path}/").ForEach(pending.Push);
+        }
+    }
 
-/// <param name="Path">Relative, with forward slashes.</param>
-sealed record TreeEntry(string Path, FileSystemInfo Info)
-{
-    public string? LinkTarget { get; } = Info.LinkTarget;
-
-    /// <summary>Whether it is a folder that is packed as writable by every user.</summary>
-    public bool IsShared { get; init; }
-
-    public bool IsFolder => Info is DirectoryInfo && LinkTarget is null;
-
-    /// <summary>Also 0 for named pipes and sockets, which must not be opened.</summary>
-    public long Length => Info is FileInfo file && LinkTarget is null ? file.Length : 0;
+    List<string> ListBackwards(string prefix)
+    {
+        var everything = new EnumerationOptions { AttributesToSkip = 0, IgnoreInaccessible = false };
+        List<string> paths = [.. new FileSystemEnumerable<string>(
+            PathOf(prefix), (ref entry) => string.Concat(prefix, entry.FileName), everything)];
+        paths.Sort(static (one, other) => string.CompareOrdinal(other, one));
+        return paths;
+    }
 }

@@ -62,9 +62,9 @@ static class TarPacker
             ModificationTime = DateTimeOffset.UnixEpoch,
             Mode = entry.IsShared ? Permissions
                 : type != TarEntryType.RegularFile || OperatingSystem.IsWindows() ? Executable
-                : entry.Info.UnixFileMode & Permissions,
+                : entry.Status!.Value.Permissions,
         };
-        using var content = entry.Length > 0 ? File.OpenRead(entry.Info.FullName) : null;
+        using var content = entry.Length > 0 ? File.OpenRead(entry.FullName) : null;
         if (content is not null)
             header.DataStream = content;
         if (entry.LinkTarget is { } target)

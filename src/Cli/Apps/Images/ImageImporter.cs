@@ -24,7 +24,7 @@ sealed class ImageImporter(Func<string, string?> environment, string? platform, 
     /// <summary>Must change whenever <see cref="ImageReader"/> gives another result for the same image.</summary>
     const int MergeVersion = 3;
 
-    readonly ImageCache _cache = new(ImageCache.FolderOf(environment));
+    readonly ImageCache _cache = new(UserCache.FolderOf(environment, "images"));
     readonly Dictionary<string, ImportedImage> _imported = [];
 
     public ProgressLine? Progress { get; init; }

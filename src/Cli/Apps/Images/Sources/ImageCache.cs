@@ -19,18 +19,13 @@ sealed class ImageCache : IDisposable
     /// <param name="folder">If it is null or read-only, a temporary one is used.</param>
     public ImageCache(string? folder)
     {
-        _isTemporary = folder is null || !TryCreate(folder);
+        _isTemporary = folder is null || !UserCache.TryCreate(folder);
         Root = _isTemporary ? Directory.CreateTempSubdirectory("quil-images-").FullName : folder!;
     }
 
     public string Root { get; }
 
     public long BytesMax { get; init; } = 10L << 30;
-
-    public static string? FolderOf(Func<string, string?> environment)
-        => (environment("XDG_CACHE_HOME") ?? environment("LOCALAPPDATA")) is { Length: > 0 } caches
-            ? Path.GetFullPath(Path.Join(caches, "quil", "images"))
-            : environment("HOME") is { Length: > 0 } home ? Path.Join(home, ".cache", "quil", "images") : null;
 
     public static string KeyOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
@@ -88,24 +83,6 @@ sealed class ImageCache : IDisposable
         catch (Exception e) when (FileTree.IsFileError(e))
         {
             // Another command evicts at the same time. That must not hide the outcome of the deploy.
-        }
-    }
-
-    static bool TryCreate(string folder)
-    {
-        try
-        {
-            if (OperatingSystem.IsWindows())
-                Directory.CreateDirectory(folder);
-            else
-                Directory.CreateDirectory(folder, FileTree.OwnerOnly);
-            // Backup programs skip a folder with this file.
-            File.WriteAllText(Path.Join(folder, "CACHEDIR.TAG"), "Signature: 8a477f597d28d172789f06886806bc55\n");
-            return true;
-        }
-        catch (Exception e) when (FileTree.IsFileError(e))
-        {
-            return false;
         }
     }
 
