@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Cli.Apps;
+using QuilActors.Cli.Shell;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Tests.Apps;

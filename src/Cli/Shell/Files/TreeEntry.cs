@@ -1,6 +1,6 @@
 using QuilActors.Crypto.Files;
 
-namespace QuilActors.Cli.Apps;
+namespace QuilActors.Cli.Shell;
 
 /// <summary>A file, link or folder, as it was when the entry was made.</summary>
 /// <param name="Path">Relative, with forward slashes.</param>

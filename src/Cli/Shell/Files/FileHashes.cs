@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Cli.Apps;
+namespace QuilActors.Cli.Shell;
 
 /// <summary>The SHA-256 hashes of one folder's files. As with Git's index, a file is read again only if its
 /// <see cref="FileStatus"/> differs, which it also does after an edit that keeps the size and the modification time.

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using QuilActors.Sandbox;
 
-namespace QuilActors.Cli.Apps;
+namespace QuilActors.Cli.Shell;
 
 /// <summary>A binary file in the <see cref="UserCache"/>. It is not synced, and has a checksum instead. That also
 /// covers the program's build, so no build reads what another has written, and the format needs no versions.</summary>

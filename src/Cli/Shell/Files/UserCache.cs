@@ -1,6 +1,6 @@
 using QuilActors.Sandbox;
 
-namespace QuilActors.Cli.Apps;
+namespace QuilActors.Cli.Shell;
 
 /// <summary>The folders in which commands keep what they could also compute or fetch again.</summary>
 static class UserCache
