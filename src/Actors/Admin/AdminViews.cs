@@ -279,6 +279,7 @@ sealed class AdminViews(AdminSettings settings)
         Object = ObjectOf(stat.Info),
         FileVertex = stat.FileVertex,
         FileShardId = stat.FileShardId,
+        PartSizes = stat.Info.PartSizes,
         Blocks = [.. stat.Blocks.Select(block => new BlockView(
             block.Number, block.Address, block.Size, block.ShardId, block.Holders,
             [.. block.Holders.Select(NameOf)]) { Stripe = block.Stripe })],

@@ -38,8 +38,8 @@ static class BucketCommands
         var path = new Argument<string>("path") { Description = "bucket, or bucket/prefix" };
         return Verb.Ask(context, "versions", "All versions and delete markers, newest first",
             async (parsed, admin, print, cancel) => print.List(
-                await FsCommand.Objects(
-                    admin, RemotePath.Parse(parsed.GetValue(path)!), ObjectRoutes.ListVersions, cancel),
+                await RemotePath.Parse(parsed.GetValue(path)!).ListAsync(admin, ObjectRoutes.ListVersions, cancel)
+                    .ToListAsync(cancel),
                 AdminJson.Default.ObjectView,
                 new("VERSION", o => o.Version ?? "null"),
                 new("SIZE", o => o.IsDeleteMarker == true ? "deleted"

@@ -9,7 +9,7 @@ static class FsCommand
     const int CopyBufferBytes = 1 << 20;
 
     public static Command Build(CliContext context) => Verb.Group("fs", "Buckets and objects (compatible with S3)",
-        Ls(context), Cp(context), Cat(context), Stat(context), Rm(context), Mb(context), Rb(context),
+        Ls(context), Cp(context), Sync(context), Cat(context), Stat(context), Rm(context), Mb(context), Rb(context),
         BucketCommands.Show(context), BucketCommands.Versioning(context), BucketCommands.Versions(context),
         BucketCommands.Policy(context), BucketCommands.Expire(context), DiskCommands.Df(context),
         DiskCommands.Gc(context), CheckCommand.Build(context));
@@ -31,61 +31,76 @@ static class FsCommand
                 return;
             }
             print.List(
-                await Objects(admin, RemotePath.Parse(text), ObjectRoutes.List, cancel), AdminJson.Default.ObjectView,
+                await RemotePath.Parse(text).ListAsync(admin, ObjectRoutes.List, cancel).ToListAsync(cancel),
+                AdminJson.Default.ObjectView,
                 new("SIZE", o => o.Size.ToString("N0", CultureInfo.InvariantCulture), Right: true),
                 new("MODIFIED", o => o.Modified), new("KEY", o => o.Key),
                 new("ETAG", o => o.Etag, WideOnly: true), new("TYPE", o => o.ContentType, WideOnly: true));
         }, path);
     }
 
-    public static async Task<List<ObjectView>> Objects(
-        AdminClient admin, RemotePath path, AdminRoute<ObjectListView> route, CancellationToken cancel)
+    static Option<bool> RecursiveOption(string description) => new("--recursive", "-r") { Description = description };
+
+    /// <returns>Whether the command is recursive.</returns>
+    static bool CheckRecursion(
+        ParseResult parsed, Option<bool> recursive, Option<string?> version, params Option<bool>[] dependent)
     {
-        var all = new List<ObjectView>();
-        for (var next = route; ;)
+        if (!parsed.GetValue(recursive))
         {
-            var page = await admin.CallAsync(
-                next.With(ObjectRoutes.Bucket, path.Bucket).With(ObjectRoutes.Prefix, path.Key), cancel);
-            all.AddRange(page.Items);
-            if (!page.IsTruncated)
-                return all;
-            next = route.With(ObjectRoutes.After, page.Next).With(ObjectRoutes.AfterVersion, page.NextVersion);
+            return Array.Find(dependent, parsed.GetValue) is not { } option ? false
+                : throw new CliException(ExitCode.Usage, "BadUsage", $"{option.Name} needs -r");
         }
+        return parsed.GetValue(version) is null ? true
+            : throw new CliException(ExitCode.Usage, "BadUsage", "a version belongs to one object", "leave out -r");
     }
 
     static Command Cp(CliContext context)
     {
         var from = new Argument<string>("from") { Description = "a file or fs://bucket/key" };
         var to = new Argument<string>("to") { Description = "fs://bucket/key, or a file" };
-        var version = VersionOption("copy this version out");
-        return Verb.Ask(context, "cp", "Copy a file in or out", async (parsed, admin, print, cancel) =>
+        var (version, dryRun) = (VersionOption("copy this version out"), BulkRun.DryRunOption());
+        var recursive = RecursiveOption("copy the contents of a folder or prefix, except what is there already");
+        return Verb.Ask(context, "cp", "Copy files in or out", async (parsed, admin, print, cancel) =>
         {
             var (source, target) = (parsed.GetValue(from)!, parsed.GetValue(to)!);
-            switch (RemotePath.IsRemote(source), RemotePath.IsRemote(target))
+            if (CheckRecursion(parsed, recursive, version, dryRun))
             {
-                case (false, true) when parsed.GetValue(version) is not null:
-                    throw new CliException(ExitCode.Usage, "BadUsage", "an upload cannot choose its version id",
-                        "leave out --version-id");
-                case (false, true):
-                    await Upload(context, parsed, admin, print, source, target, cancel);
-                    break;
-                case (true, false):
-                    await Download(context, parsed, admin, RemotePath.ParseObject(source), parsed.GetValue(version),
-                        target, cancel);
-                    break;
-                default:
-                    throw new CliException(ExitCode.Usage, "BadPath",
-                        "one path must be a local file and the other must begin with fs://",
-                        "write for example: quil fs cp photo.jpg fs://docs/photo.jpg");
+                await TreeSync.RunAsync(context, admin, new(context, parsed, parsed.GetValue(dryRun)), source, target,
+                    deletes: false, cancel);
             }
-        }, from, to, version);
+            else if (!RemotePath.IsUpload(source, target))
+            {
+                await Download(context, parsed, admin, RemotePath.ParseObject(source), parsed.GetValue(version),
+                    target, cancel);
+            }
+            else if (parsed.GetValue(version) is null)
+                await Upload(context, parsed, admin, print, source, target, cancel);
+            else
+            {
+                throw new CliException(ExitCode.Usage, "BadUsage", "an upload cannot choose its version id",
+                    "leave out --version-id");
+            }
+        }, from, to, version, recursive, dryRun);
+    }
+
+    static Command Sync(CliContext context)
+    {
+        var from = new Argument<string>("from") { Description = "a folder or fs://bucket/prefix" };
+        var to = new Argument<string>("to") { Description = "fs://bucket/prefix, or a folder" };
+        var delete = new Option<bool>("--delete") { Description = "also delete what only the target has" };
+        var dryRun = BulkRun.DryRunOption();
+        return Verb.Ask(context, "sync", "Copy the new and changed files of a folder", (parsed, admin, _, cancel)
+            => TreeSync.RunAsync(context, admin, new(context, parsed, parsed.GetValue(dryRun)), parsed.GetValue(from)!,
+                parsed.GetValue(to)!, parsed.GetValue(delete), cancel),
+            from, to, delete, dryRun);
     }
 
     static async Task Upload(
         CliContext context, ParseResult parsed, AdminClient admin, Printer print, string source, string target,
         CancellationToken cancel)
     {
-        NamedFile.Require(source, "name a local file; paths in the network begin with fs://");
+        NamedFile.Require(source, Directory.Exists(source) ? "add -r to copy its contents"
+            : "name a local file; paths in the network begin with fs://");
         var path = RemotePath.Parse(target);
         if (path.Key.Length == 0 || path.Key.EndsWith('/'))
             path = path with { Key = path.Key + Path.GetFileName(source) };
@@ -99,27 +114,19 @@ static class FsCommand
             print.One(stored, AdminJson.Default.ObjectView);
     }
 
-    /// <summary>Writes to a temporary file first, so that a failed download does not damage an existing file.</summary>
     static async Task Download(
         CliContext context, ParseResult parsed, AdminClient admin, RemotePath path, string? version, string target,
         CancellationToken cancel)
     {
         if (Directory.Exists(target))
             target = path.FileIn(target);
-        var temporary = $"{target}.{Random.Shared.Next():x}.part";
         try
         {
-            await using (var file = new FileStream(temporary, FileMode.CreateNew, FileAccess.Write))
-                await admin.DownloadAsync(path.ObjectRoute(ObjectRoutes.Get, version), file, cancel);
-            File.Move(temporary, target, overwrite: true);
+            await new ObjectDownload(admin, path, target) { Version = version }.RunAsync(cancel);
         }
         catch (HttpIOException e)
         {
             throw Broken(path, e, "try again; nothing was overwritten");
-        }
-        finally
-        {
-            File.Delete(temporary);
         }
         context.Say(parsed, $"{path} -> {target}: {Units.Bytes(new FileInfo(target).Length)}");
     }
@@ -191,10 +198,15 @@ static class FsCommand
     {
         var path = new Argument<string>("path") { Description = "bucket/key" };
         var version = VersionOption("permanently remove this version or delete marker");
-        return Verb.Ask(context, "rm", "Remove an object", (parsed, admin, _, cancel)
-            => admin.DoAsync(RemotePath.ParseObject(parsed.GetValue(path)!)
-                .ObjectRoute(ObjectRoutes.Delete, parsed.GetValue(version)), null, cancel),
-            path, version);
+        var (recursive, dryRun) = (RecursiveOption("also remove all objects below it"), BulkRun.DryRunOption());
+        var all = new Option<bool>("--all-versions") { Description = "with -r: permanently remove every version" };
+        return Verb.Ask(context, "rm", "Remove objects", (parsed, admin, _, cancel)
+            => CheckRecursion(parsed, recursive, version, dryRun, all)
+                ? TreeRemoval.RunAsync(admin, new(context, parsed, parsed.GetValue(dryRun)),
+                    RemotePath.Parse(parsed.GetValue(path)!), parsed.GetValue(all), cancel)
+                : admin.DoAsync(RemotePath.ParseObject(parsed.GetValue(path)!)
+                    .ObjectRoute(ObjectRoutes.Delete, parsed.GetValue(version)), null, cancel),
+            path, version, recursive, all, dryRun);
     }
 
     static Command Mb(CliContext context)

@@ -114,15 +114,13 @@ sealed class AdminClient : IDisposable
     public Task DownloadAsync(AdminRoute route, Stream to, CancellationToken cancel)
         => ExchangeAsync(route, null, to, cancel);
 
+    /// <param name="onReceived">Receives the number of bytes so far.</param>
+    public Task DownloadAsync(AdminRoute route, Stream to, Action<long>? onReceived, CancellationToken cancel)
+        => StreamAsync(route, null, to, onReceived, cancel);
+
     /// <summary>Sends a request and streams the response body, which may take any time to begin.</summary>
-    public async Task ExchangeAsync(AdminRoute route, HttpContent? body, Stream to, CancellationToken cancel)
-    {
-        using var answer = await WhileAliveAsync(SendAsync(Request(route, body), cancel), cancel);
-        await using var from = await (await RequireSuccessAsync(answer, cancel)).Content.ReadAsStreamAsync(cancel);
-        var buffer = new byte[CopyBufferBytes];
-        while (await WhileAliveAsync(from.ReadAsync(buffer, cancel).AsTask(), cancel) is > 0 and var count)
-            await to.WriteAsync(buffer.AsMemory(0, count), cancel);
-    }
+    public Task ExchangeAsync(AdminRoute route, HttpContent? body, Stream to, CancellationToken cancel)
+        => StreamAsync(route, body, to, null, cancel);
 
     public async Task<WebSocket> OpenSocketAsync(AdminRoute route, string subProtocol, CancellationToken cancel)
     {
@@ -175,6 +173,20 @@ sealed class AdminClient : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    async Task StreamAsync(
+        AdminRoute route, HttpContent? body, Stream to, Action<long>? onReceived, CancellationToken cancel)
+    {
+        using var answer = await WhileAliveAsync(SendAsync(Request(route, body), cancel), cancel);
+        await using var from = await (await RequireSuccessAsync(answer, cancel)).Content.ReadAsStreamAsync(cancel);
+        var buffer = new byte[Math.Clamp(answer.Content.Headers.ContentLength ?? CopyBufferBytes, 1, CopyBufferBytes)];
+        var received = 0L;
+        while (await WhileAliveAsync(from.ReadAsync(buffer, cancel).AsTask(), cancel) is > 0 and var count)
+        {
+            await to.WriteAsync(buffer.AsMemory(0, count), cancel);
+            onReceived?.Invoke(received += count);
+        }
+    }
 
     async Task<HttpResponseMessage> SendAsync(AdminRoute route, HttpContent? body, CancellationToken cancel)
     {

@@ -84,6 +84,9 @@ sealed record ObjectStatView
     public uint FileShardId { get; init; }
 
     public IReadOnlyList<BlockView> Blocks { get; init; } = [];
+
+    /// <summary>The sizes of the parts of a multipart upload, on which its ETag depends; otherwise null.</summary>
+    public IReadOnlyList<ulong>? PartSizes { get; init; }
 }
 
 /// <param name="Number">The block's index in the object.</param>

@@ -33,7 +33,11 @@ static class ObjectRoutes
     ];
 
     public static readonly AdminRoute<ObjectListView> List = new("GET objects", "List objects", AdminJson.Default)
-    { Commands = "quil fs ls", Parameters = [Bucket, Prefix, After, Delimiter, Max], Right = AdminRight.Read };
+    {
+        Commands = "quil fs ls, quil fs sync",
+        Parameters = [Bucket, Prefix, After, Delimiter, Max],
+        Right = AdminRight.Read,
+    };
 
     public static readonly AdminRoute<ObjectListView> ListVersions = new(
         "GET versions", "List object versions", AdminJson.Default)

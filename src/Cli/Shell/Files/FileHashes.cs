@@ -54,18 +54,27 @@ sealed class FileHashes
     }
 
     /// <param name="file">One without a length is not opened, since it may be a named pipe.</param>
-    public Bytes32 Of(TreeEntry file)
+    public Bytes32 Of(TreeEntry file) => Of(file, Compute);
+
+    /// <param name="compute">Reads the file. It must be the same function whenever the path is the same.</param>
+    public Bytes32 Of(TreeEntry file, Func<TreeEntry, Bytes32> compute)
     {
-        if (_known.TryGetValue(file.Path, out var known) && known.Status == file.Status)
-        {
-            known.IsUsed = true;
-            return known.Hash;
-        }
+        if (Find(file) is { } known)
+            return known;
         var mayRemember = IsSettled(file);
-        var hash = Compute(file);
+        var hash = compute(file);
         if (mayRemember)
             _known[file.Path] = new(file.Status!.Value, hash) { IsUsed = true };
         return hash;
+    }
+
+    /// <returns>Null if the file would have to be read.</returns>
+    public Bytes32? Find(TreeEntry file)
+    {
+        if (!_known.TryGetValue(file.Path, out var known) || known.Status != file.Status)
+            return null;
+        known.IsUsed = true;
+        return known.Hash;
     }
 
     /// <summary>Reads the file in any case.</summary>

@@ -27,6 +27,10 @@ sealed record TreeEntry(string Path, string FullName)
     public long Length => Status is not { } status ? throw new FileNotFoundException($"cannot find {FullName}")
         : status.Kind == FileKind.File ? status.Bytes : 0;
 
+    /// <summary>An unbuffered stream, which lets others write to the file.</summary>
+    public Stream Open() => Length == 0 ? Stream.Null
+        : new FileStream(FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+
     /// <summary>Call this after changing the file.</summary>
     public void Refresh() => Status = FileStatus.Of(FullName);
 }
