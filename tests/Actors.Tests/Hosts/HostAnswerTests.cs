@@ -29,6 +29,7 @@ public sealed class HostAnswerTests
         {
             Data = [1],
             IsFull = true,
+            IsStarting = true,
             Usage = usage,
             Services = [new("db", ServiceState.Failed) { Restarts = 1, Error = "x", StartedAt = 5, Usage = usage }],
             Written = [new("/data", "/data/a", "db")],

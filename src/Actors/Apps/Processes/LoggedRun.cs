@@ -23,7 +23,7 @@ sealed class LoggedRun(InstanceScope scope, LocalInstance instance, string title
     {
         if (_console.TryBegin(request))
             Background.Run(() => FollowAsync(request.Timeout ?? ScheduledCommand.TimeoutMax, "its time limit"));
-        return new() { IsFull = !await _changes.UntilAsync(() => HasStarted, PollMax), Exit = _console.Exit };
+        return new() { IsStarting = !await _changes.UntilAsync(() => HasStarted, PollMax), Exit = _console.Exit };
     }
 
     /// <summary>Call it once the command has begun.</summary>

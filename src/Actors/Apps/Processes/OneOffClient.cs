@@ -37,7 +37,7 @@ sealed class OneOffClient(long id, Func<InstanceRequest, Task<InstanceResponse?>
         InstanceResponse response;
         do
             response = await AskAsync(request, cancel);
-        while (response.IsFull);
+        while (response.IsStarting);
         return response.Exit;
     }
 

@@ -44,6 +44,7 @@ static class HostAnswers
     {
         Data = response.Data,
         IsFull = response.IsFull,
+        IsStarting = response.IsStarting,
         Usage = Rebuild(response.Usage),
         Services = response.Services?.Where(static one => one is { Name: not null } && Enum.IsDefined(one.State))
             .Take(ProcessRules.InstancesPerAppMax).Select(Rebuild).ToList(),

@@ -45,8 +45,11 @@ sealed record InstanceResponse
     public byte[]? Data { get; init; }
 
     /// <summary>The input is buffered, but the command has not read it yet. Write nothing but empty data meanwhile.
-    /// A detached command has not started yet.</summary>
+    /// </summary>
     public bool IsFull { get; init; }
+
+    /// <summary>A detached command has not started yet. Repeat the request.</summary>
+    public bool IsStarting { get; init; }
 
     public SandboxUsage? Usage { get; init; }
 
