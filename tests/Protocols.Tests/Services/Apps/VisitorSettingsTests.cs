@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -97,17 +98,22 @@ public sealed class VisitorSettingsTests : RegistryTest
     [Fact]
     public void An_app_that_is_restored_from_a_backup_has_them_again()
     {
-        Deploy(Shop);
-        Change(AppCalls.RedirectDomain("shop", "www.shop.example", "shop.example"));
-        var row = Change(AppCalls.SetMaintenance("shop", true)).App;
-        Change(AppCalls.Remove("shop", withData: false));
+        var world = new ProcessWorld();
+        world.Apply(ProcessWorld.Deploy(ProcessWorld.Web));
+        world.Apply(AppCalls.RedirectDomain("shop", "www.shop.example", "shop.example"));
+        world.Apply(AppCalls.SetMaintenance("shop", true));
+        world.Apply(AppCalls.SetPage("shop", AppPages.Error, "<p>sorry"));
+        world.Apply(AppCalls.SetPage("shop", AppPages.Maintenance, "<p>soon"));
+        var rows = Rows.Empty.With(PortableRows.Of(world.Rows).Where(AppBackup.Needs));
+        world.Ask(AppCalls.Remove("shop", withData: false)).Open();
 
-        var settings = new RestoredSettings(
-            row, [], new ProcessPlan().Scale, null, new() { [AppPages.Error] = "<p>sorry" });
-        Change(AppCalls.Deploy(Shop, options: new() { Restored = settings }));
+        var backup = new TableTransaction(rows, world.Account, world.Now, static _ => [], RowJson.Of);
+        var (manifest, options) = AppBackup.Of(backup, "shop", copy: null, hasApp: false).Deploy!.Value;
+        world.Apply(AppCalls.Deploy(manifest, options: options));
 
-        Assert.Equal(("shop.example", true, "<p>sorry"),
-            (HostRedirects.Find(Live(), "www.shop.example"), Live().IsInMaintenance, Live().Pages![AppPages.Error]));
+        var app = world.App;
+        Assert.Equal(("shop.example", true), (HostRedirects.Find(app, "www.shop.example"), app.IsInMaintenance));
+        Assert.Equal(("<p>sorry", "<p>soon"), (app.Pages![AppPages.Error], app.Pages[AppPages.Maintenance]));
     }
 
     [Fact]
