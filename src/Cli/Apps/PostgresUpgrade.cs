@@ -64,7 +64,7 @@ sealed class PostgresUpgrade(
             + $"{InstantConverter.ToText(time)}, without the later writes. Continue?", cancel))
             throw new CliException(ExitCode.Failed, "Declined", "nothing was changed");
         var route = AppPostgresRoutes.Undo.With(AppRoutes.App, server.App).With(AppRoutes.DiscardFiles, discardsFiles);
-        var change = await FollowAsync(await admin.CallAsync(route.With(AppRoutes.Detach, true), cancel), cancel);
+        var change = await admin.CallAsync(route, cancel);
         ChangeClient.Report(context, parsed, change, $"{server.App} runs as before the upgrade");
     }
 

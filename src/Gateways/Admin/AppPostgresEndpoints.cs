@@ -73,7 +73,21 @@ sealed class AppPostgresEndpoints(AdminContext context) : ICommandPalette
     async Task<AppUpdate> UndoAsync(HttpContext http, AppPlatform apps)
     {
         await RequireMayStopAsync(http);
-        return await apps.DatabaseTools.UndoUpgradeAsync(AppRequests.Name(http), http.RequestAborted);
+        var (name, cancel) = (AppRequests.Name(http), http.RequestAborted);
+        var mark = AppCalls.Read<UpgradeMark>(await AskAsync(http, AppCalls.FindUpgrade(name)));
+        var change = await apps.Databases.FollowAsync(
+            name, await apps.DatabaseTools.UndoUpgradeAsync(name, mark, cancel), cancel);
+        var later = $"the later writes stay in the history, at position {change.UndoPosition}";
+        var live = AppCalls.ReadApp(await AskAsync(http, AppCalls.Get(name)));
+        if ((change.Problem ?? live.Plan?.Primary()?.Status.Error) is { } problem)
+        {
+            throw new AdminException(409, AdminErrors.Conflict,
+                $"the data and the image went back, but '{name}' does not run yet: {problem}; {later}",
+                $"see `quil app ps {name}`");
+        }
+        var (row, process) = (AppCalls.Read<AppDescription>(await AskAsync(http, AppCalls.Describe(name))).App,
+            live.Manifest.Process!);
+        return new(row, live.Manifest, [PostgresChanges.AdviceOn(process, process.Stack!.Find(mark.Service)!), later]);
     }
 
     async Task<AppUpdate> ChangePasswordAsync(HttpContext http, AppPlatform apps)

@@ -35,7 +35,7 @@ static class AppPostgresRoutes
         "DELETE apps/{app}/postgres/upgrade", "Return to the data and image before the upgrade", AppViewJson.Default)
     {
         Commands = "quil app postgres upgrade",
-        Parameters = [AppRoutes.App, AppRoutes.Detach, AppRoutes.DiscardFiles],
+        Parameters = [AppRoutes.App, AppRoutes.DiscardFiles],
         Right = AdminRight.Manage,
         IsLongRunning = true,
     };

@@ -32,7 +32,7 @@ sealed class HistoryUndo(DatabaseStore store, string app)
 
     /// <summary>Returns to a replaced state without storing an object or a temporary copy.</summary>
     /// <returns>Null if the table refuses the link, as it does for any other state.</returns>
-    public async Task<DatabaseReplaced?> TryLinkAsync(long sequence)
+    public async Task<DatabaseReplaced?> TryLinkAsync(long sequence, UpgradeMark? undoes = null)
     {
         var plan = await store.CallAsync<RestorePlan>(DatabaseCalls.Locate(app, new(sequence)));
         var source = await DatabaseRestore.VerifyAsync(store, plan, new(sequence));
@@ -40,7 +40,7 @@ sealed class HistoryUndo(DatabaseStore store, string app)
         var import = await store.CallToolAsync<DatabaseDeletion>(DatabaseToolCalls.BeginImport(app));
         try
         {
-            return await store.CallToolAsync<DatabaseReplaced>(DatabaseToolCalls.Link(app, import, source));
+            return await store.CallToolAsync<DatabaseReplaced>(DatabaseToolCalls.Link(app, import, source, undoes));
         }
         catch (Refusal refusal) when (refusal.Code != Refusal.Unavailable)
         {

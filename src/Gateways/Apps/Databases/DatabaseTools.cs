@@ -140,29 +140,13 @@ sealed class DatabaseTools(
         string app, string name, RestoreTarget at, CancellationToken cancel, string? service = null) => AppCalls
         .ReadUpdate(await ShareAsync(app, at, point => DatabaseToolCalls.Branch(name, point, service), cancel));
 
-    /// <summary>Returns to the data and the image from before an upgrade of PostgreSQL. After a failure between the
-    /// two, it can be repeated.</summary>
-    public async Task<AppUpdate> UndoUpgradeAsync(string app, CancellationToken cancel)
-    {
-        var mark = AppCalls.Read<UpgradeMark>(await node.Services.AskAsync(AppCalls.FindUpgrade(app), cancel));
-        if (await node.Services.AskAsync(AppCalls.CheckUndoUpgrade(app), cancel)
-            is { Code: not AppCalls.CheckPassed } check)
-            check.Open();
-        var change = await ChangeAsync(app, history =>
+    /// <summary>Returns to the data and the image from before an upgrade of PostgreSQL, in one transaction.</summary>
+    public Task<DataChange> UndoUpgradeAsync(string app, UpgradeMark upgrade, CancellationToken cancel)
+        => ChangeAsync(app, history =>
         {
-            history.AcceptsAnyMajor = true;
-            return RestoreAsync(history, ImageKind.Volume, new(mark.Sequence));
+            history.Undoes = upgrade;
+            return RestoreAsync(history, ImageKind.Volume, new(upgrade.Sequence));
         }, cancel);
-        var answer = await node.Services.AskAsync(AppCalls.UndoUpgrade(app), CancellationToken.None);
-        var later = $"the later writes stay in the history, at position {change.Replaced.Head.Sequence - 1}";
-        if (answer.IsRefusal)
-        {
-            throw new Refusal(answer.Code, "the data went back, but PostgreSQL cannot start until its image does too: "
-                + $"{answer.Message}; then repeat `quil app postgres upgrade {app} --undo`; {later}");
-        }
-        var update = AppCalls.ReadUpdate(answer);
-        return update with { Notes = [.. update.Notes, later] };
-    }
 
     /// <summary>Gives a preview a branch of an app's newest data.</summary>
     public async Task SeedAsync(string app, BuildClaim preview, CancellationToken cancel)

@@ -20,8 +20,8 @@ sealed class HistoryEditor(
 
     public RescueMode Rescue { get; set; }
 
-    /// <summary>Whether the caller changes the app's PostgreSQL server to the version of the new files.</summary>
-    public bool AcceptsAnyMajor { get; set; }
+    /// <inheritdoc cref="ReplaceRequest.Undoes"/>
+    public UpgradeMark? Undoes { get; set; }
 
     public HistoryUndo Undo => new(store, app);
 
@@ -78,25 +78,26 @@ sealed class HistoryEditor(
     /// <param name="onlyAt">If set, the position that must still be the head.</param>
     public async Task<DatabaseReplaced> ReplaceAsync(ITemporaryCopy copy, long? onlyAt = null)
     {
-        if (copy is TemporaryVolume volume && !AcceptsAnyMajor && Rescue == RescueMode.None)
+        if (copy is TemporaryVolume volume && Undoes is null && Rescue == RescueMode.None)
         {
             await RequireSameMajorAsync(volume.Files);
             _hasCheckedMajor = true;
         }
         return await StoreAsync<DatabaseReplaced>(copy, (import, stored) => DatabaseToolCalls.Replace(
-            new(app, import, stored.Image, stored.Objects) { OnlyAt = onlyAt, Shared = stored.Shared }));
+            new(app, import, stored.Image, stored.Objects)
+            { OnlyAt = onlyAt, Shared = stored.Shared, Undoes = Undoes }));
     }
 
     /// <summary>For a state that could not be copied or stored. See <see cref="HistoryUndo.TryLinkAsync"/>.</summary>
     public async Task<DatabaseReplaced?> TryLinkAsync(long sequence)
     {
-        if (!AcceptsAnyMajor && !_hasCheckedMajor && await FindServersAsync() is [var server, ..])
+        if (Undoes is null && !_hasCheckedMajor && await FindServersAsync() is [var server, ..])
         {
             throw new Refusal(AppCalls.Conflict, "nothing was changed: a full disk or a wrong checksum hides whether "
                 + $"those files are from PostgreSQL {server.Major}; if they are, run `quil app disable {app}`, repeat "
                 + "this command, and enable the app");
         }
-        return await Undo.TryLinkAsync(sequence);
+        return await Undo.TryLinkAsync(sequence, Undoes);
     }
 
     /// <summary>Stores the objects for a snapshot that has none yet.</summary>

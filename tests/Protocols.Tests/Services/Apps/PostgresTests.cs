@@ -13,6 +13,8 @@ public sealed class PostgresTests
 
     StackService Live => _world.App.Manifest.Process!.Stack!.Services.Single();
 
+    long Head => Tool<DatabaseSummary>(DatabaseToolCalls.Describe(Name)).Database.Head.Sequence;
+
     [Theory]
     [InlineData("PostgreSQL", "postgres", "postgres:17")]
     [InlineData(" postgresql:18 ", "postgres", "postgres:18")]
@@ -86,23 +88,43 @@ public sealed class PostgresTests
         _world.Apply(AppCalls.Rollback(Name));
         Assert.Equal(("serve", "postgres:18"), (_world.App.Manifest.Process!.Web, Live.Reference));
 
-        _world.Apply(AppCalls.UndoUpgrade(Name));
+        _world.Apply(Undo());
         Assert.Equal(("serve", "postgres:17"), (_world.App.Manifest.Process!.Web, Live.Reference));
-        Assert.Matches("no upgrade", _world.Ask(AppCalls.UndoUpgrade(Name)).Message);
+        Assert.Matches("no upgrade", _world.Ask(AppCalls.FindUpgrade(Name)).Message);
     }
 
     [Fact]
-    public void The_check_of_an_undo_meets_its_refusals_and_changes_nothing()
+    public void An_undo_changes_the_data_and_the_live_image_in_one_transaction_that_can_be_repeated()
     {
         Start();
         _world.Apply(Upgrade(18));
+        var (undo, before, primary) = (Undo(), Head, _world.Plan.Primary()!);
+
+        _world.Ask(undo).Open();
+
+        Assert.Equal((before + 1, "postgres:17"), (Head, Live.Reference));
+        Assert.Equal((null, null), (_world.Plan.Rollout, _world.Plan.Probation));
+        Assert.DoesNotContain(_world.Plan.Instances, one
+            => one is { OwnsLog: true, Goal: not InstanceGoal.Stop } && one.Generation == primary.Generation);
+        _world.Settle();
         var revision = _world.App.Revision;
+        _world.Ask(undo).Open();
+        Assert.Equal((before + 1, revision), (Head, _world.App.Revision));
+        Assert.Equal(_world.App.Version, Assert.Single(_world.Plan.Serving()).Generation.Version);
+    }
 
-        Assert.Equal(AppCalls.CheckPassed, _world.Ask(AppCalls.CheckUndoUpgrade(Name)).Code);
-        Assert.Equal((revision, null), (_world.App.Revision, _world.Plan.Rollout));
+    [Fact]
+    public void An_undo_that_another_upgrade_has_overtaken_changes_neither()
+    {
+        Start();
+        _world.Apply(Upgrade(18));
+        var late = Undo();
+        _world.Apply(Upgrade(19));
+        var before = Head;
 
-        _world.Ask(AppCalls.ChangePostgresPassword(Name)).Open();
-        Assert.Equal(AppCalls.Conflict, _world.Ask(AppCalls.CheckUndoUpgrade(Name)).Code);
+        Assert.Equal(AppCalls.Conflict, _world.Ask(late).Code);
+
+        Assert.Equal((before, "postgres:19"), (Head, Live.Reference));
     }
 
     [Fact]
@@ -177,6 +199,15 @@ public sealed class PostgresTests
     {
         _world.Apply(Deploy(Process(Service(17))));
         _world.Ask(DatabaseToolCalls.Prepare(Name, wasHosted: false)).Open();
+    }
+
+    T Tool<T>(Call call) => DatabaseToolCalls.Read<T>(_world.Ask(call));
+
+    Call Undo()
+    {
+        var import = Tool<DatabaseDeletion>(DatabaseToolCalls.BeginImport(Name));
+        return DatabaseToolCalls.Replace(new(Name, import, new(0, 0, 0, ImageKind.Volume), new(import.Import!, 0, 0))
+        { Undoes = AppCalls.Read<UpgradeMark>(_world.Ask(AppCalls.FindUpgrade(Name))) });
     }
 
     Call Upgrade(int major) => AppCalls.UpgradePostgres(

@@ -30,6 +30,9 @@ sealed record ReplaceRequest(string App, DatabaseDeletion Import, DatabaseImage 
     public long? Source { get; init; }
 
     public SharedContent? Shared { get; init; }
+
+    /// <summary>If set, the content is that from before this upgrade, and the app returns to its image too.</summary>
+    public UpgradeMark? Undoes { get; init; }
 }
 
 /// <param name="Revision">That of the app once its primary is fenced; null if it has no app.</param>
@@ -85,8 +88,9 @@ static class DatabaseToolCalls
     public static Call Replace(ReplaceRequest request) => Of(nameof(Replace), request);
 
     /// <summary>Like <see cref="Replace"/>, with the content of an earlier sequence.</summary>
-    public static Call Link(string app, DatabaseDeletion import, DatabasePosition source) => Of(nameof(Link),
-        new ReplaceRequest(app, import, source.Image, new(import.Import!, 0, 0)) { Source = source.Sequence });
+    public static Call Link(string app, DatabaseDeletion import, DatabasePosition source, UpgradeMark? undoes = null)
+        => Of(nameof(Link), new ReplaceRequest(app, import, source.Image, new(import.Import!, 0, 0))
+        { Source = source.Sequence, Undoes = undoes });
 
     /// <summary>Begins, renews or ends a read.</summary>
     public static Call SetRead(HistoryRead read) => Of(nameof(SetRead), read);

@@ -127,7 +127,10 @@ sealed class DatabaseToolService(TableTransaction tx, Input input)
             ProcessRollouts.Reload(tx, app);
         // The replaced content keeps a millisecond of its own, so that it can be restored.
         var before = database with { Head = database.Head with { Time = database.Head.Time + 1 } };
-        return DatabaseRows.Replace(tx, before, request.Image, request.Objects, request.Source, request.Shared).Head;
+        var after = DatabaseRows.Replace(tx, before, request.Image, request.Objects, request.Source, request.Shared);
+        if (request.Undoes is { } upgrade)
+            new AppRegistry(tx, input).UndoUpgrade(AppRows.Require(tx, database.App), upgrade);
+        return after.Head;
     }
 
     DatabaseRow Compact(CompactRequest request)

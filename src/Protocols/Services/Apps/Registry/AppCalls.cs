@@ -89,13 +89,6 @@ static class AppCalls
     /// <summary>The response is the <see cref="UpgradeMark"/> that an undo would use.</summary>
     public static Call FindUpgrade(string name) => Of(nameof(FindUpgrade), new() { ["Name"] = name }).Idempotent();
 
-    /// <summary>Adds a version with the image from before the upgrade. Restore the data first.</summary>
-    public static Call UndoUpgrade(string name) => Of(nameof(UndoUpgrade), new() { ["Name"] = name });
-
-    /// <summary>Changes nothing. It is refused with <see cref="CheckPassed"/> if the undo would be accepted.</summary>
-    public static Call CheckUndoUpgrade(string name)
-        => Of(nameof(CheckUndoUpgrade), new() { ["Name"] = name }).Idempotent();
-
     public static Call ChangePostgresPassword(string name)
         => Of(nameof(ChangePostgresPassword), new() { ["Name"] = name });
 

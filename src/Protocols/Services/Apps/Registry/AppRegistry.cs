@@ -33,8 +33,6 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             => RegistryJson.ToNode(UpgradePostgres(App(UpdateCode))),
         nameof(AppCalls.FindUpgrade) when tx.User == Call.Root
             => RegistryJson.ToNode(PostgresChanges.RequireUndo(tx, App(UpdateCode)).Mark),
-        nameof(AppCalls.UndoUpgrade) when tx.User == Call.Root => RegistryJson.ToNode(UndoUpgrade(App(UpdateCode))),
-        nameof(AppCalls.CheckUndoUpgrade) when tx.User == Call.Root => CheckUndoUpgrade(App(UpdateCode)),
         nameof(AppCalls.ChangePostgresPassword) when tx.User == Call.Root
             => RegistryJson.ToNode(ChangePostgresPassword(App(UpdateSettings))),
         nameof(AppCalls.AddDomain) => AddDomain(input.Required("Domain"), redirect: null),
@@ -58,6 +56,16 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     /// <summary>A deploy's manifest with what the app keeps, and without what a copy may not have.</summary>
     public static AppManifest Complete(TableTransaction tx, AppManifest sent) => AppCopies.Confine(
         tx, OutboundChoice.Apply(AppRows.Find(tx, sent.Name) is { } app ? AppRows.Manifest(tx, app) : null, sent));
+
+    /// <summary>Call this in the transaction that brings the old data back. The old image is live at once, since the
+    /// present one could not run on that data after a failed rollout.</summary>
+    public void UndoUpgrade(AppRow app, UpgradeMark upgrade)
+    {
+        var (mark, old) = PostgresChanges.RequireUndo(tx, app);
+        if (mark != upgrade)
+            throw new Refusal(AppCalls.Conflict, $"'{app.Name}' was upgraded again meanwhile, so nothing was changed");
+        ReplaceService(app, old, new(tx, app.Serial) { SwitchesAtOnce = true });
+    }
 
     static void RequireRevision(AppRow app, long? expected)
     {
@@ -187,22 +195,15 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             throw new Refusal(AppCalls.Conflict, "the upload has expired; try again");
         var server = PostgresChanges.Require(tx, app, input.Text("Service"));
         var next = PostgresChanges.Upgraded(server, RegistryJson.From<StackService>(input.Object("Image")));
-        return ReplaceService(app, next, new(MaintenanceKind.Upgrade, server.Name));
+        return ReplaceService(
+            app, next, new(tx, app.Serial) { Maintenance = new(MaintenanceKind.Upgrade, server.Name) });
     }
 
-    AppUpdate UndoUpgrade(AppRow app) => ReplaceService(app, PostgresChanges.RequireUndo(tx, app).Service);
-
-    JsonObject CheckUndoUpgrade(AppRow app)
-    {
-        UndoUpgrade(app);
-        throw new Refusal(AppCalls.CheckPassed, "the undo would succeed");
-    }
-
-    AppUpdate ReplaceService(AppRow app, StackService next, Maintenance? maintenance = null)
+    AppUpdate ReplaceService(AppRow app, StackService next, ProcessRollouts rollouts)
     {
         var live = AppRows.Version(tx, app.Serial, app.Version);
         var manifest = PostgresChanges.With(AppRows.WholeManifest(tx, app), next);
-        var update = ActivateCopy(app, live, manifest, live.Previous, maintenance);
+        var update = ActivateCopy(app, live, manifest, live.Previous, rollouts);
         return update with { Notes = [.. update.Notes, PostgresChanges.AdviceOn(manifest.Process!, next)] };
     }
 
@@ -219,7 +220,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     /// <param name="manifest">That of the origin, with other access or another image of PostgreSQL.</param>
     /// <param name="previous">Where a rollback of the copy leads.</param>
     AppUpdate ActivateCopy(
-        AppRow app, AppVersionRow origin, AppManifest manifest, int previous, Maintenance? maintenance = null)
+        AppRow app, AppVersionRow origin, AppManifest manifest, int previous, ProcessRollouts? rollouts = null)
     {
         ManifestRules.Check(manifest);
         VersionRetention.RequireRoom(tx, app);
@@ -237,7 +238,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             CopyOf = origin.CopyOf ?? origin.Number,
         };
         manifest = AppRows.PutManifest(tx, version.ManifestId, manifest);
-        var rollouts = new ProcessRollouts(tx, app.Serial) { Maintenance = maintenance };
+        rollouts ??= new(tx, app.Serial);
         // Until a version has started, its release command is still due.
         return rollouts.Activate(
             app with { LastVersion = version.Number }, version, manifest, new(), app.Pool, rollouts.Plan.Live is null);

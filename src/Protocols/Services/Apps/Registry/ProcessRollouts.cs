@@ -23,6 +23,9 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
     /// <summary>For the rollout that this object begins.</summary>
     public Maintenance? Maintenance { get; init; }
 
+    /// <summary>Whether that rollout is live before any of its instances has started.</summary>
+    public bool SwitchesAtOnce { get; init; }
+
     /// <summary>Long polls on this are woken by each change of the plan.</summary>
     public string Topic => ProcessRows.PlanKey(serial);
 
@@ -277,6 +280,8 @@ sealed class ProcessRollouts(TableTransaction tx, long serial)
         Plan = Plan with { Rollout = rollout with { TakesFiles = files, Maintenance = Maintenance } };
         SeparateCode(process);
         update = update with { Notes = [.. update.Notes, .. RolloutRules.Notes(App.Name, Plan, process), .. move] };
+        if (SwitchesAtOnce)
+            Switch();
         Commit();
         return update with { App = App with { Version = version }, Rollout = id };
     }
