@@ -64,7 +64,7 @@ static class ChangeVerbs
     {
         var app = new AppArgument();
         var withData = new Option<bool>("--with-data")
-        { Description = "also delete its data; a database or volume can be brought back for seven days" };
+        { Description = "also delete its data, which can be brought back for seven days" };
         var purge = new Option<bool>("--purge")
         { Description = "delete its data for good, and what was deleted earlier under its name" };
         var (yes, discard) = (new Option<bool>("--yes") { Description = "do not ask" }, new DiscardOption());
@@ -75,7 +75,7 @@ static class ChangeVerbs
                 var deletesData = purges || parsed.GetValue(withData);
                 var question = $"This deletes {parsed.GetValue(app)} with all its data and their history. " + (purges
                     ? "Nothing that it or an earlier app of this name had can be brought back. Continue?"
-                    : "Its code, secrets and actors' state cannot be brought back. Continue?");
+                    : "Its code and secrets cannot be brought back. Continue?");
                 if (deletesData && context.IsInteractive && !parsed.GetValue(yes)
                     && !await context.AgreesAsync(question, cancel))
                     throw new CliException(ExitCode.Failed, "Declined", "nothing was deleted");

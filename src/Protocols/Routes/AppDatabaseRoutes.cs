@@ -21,7 +21,7 @@ static class AppDatabaseRoutes
     public static readonly RouteParameter As = new("as", "Another name than that of its app.");
 
     public static readonly AdminRoute<AppDatabaseView> Undelete = new(
-        "POST deleted-data/{deleted}/undelete", "Bring back a deleted database or volume", AppDatabaseJson.Default)
+        "POST deleted-data/{deleted}/undelete", "Bring back the data of a removed app", AppDatabaseJson.Default)
     { Commands = "quil app undelete", Parameters = [Deleted, As] };
 
     public static readonly AdminRoute<AppDatabasePageView> List = new(

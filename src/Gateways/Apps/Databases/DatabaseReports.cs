@@ -149,8 +149,9 @@ sealed class DatabaseReports(ServicesClient services, AppsClient apps, TimeProvi
         var state = summary.HasApp ? StateOf(app) : summary.Database.Deleted is null ? "unused" : "deleted";
         var view = new AppDatabaseView(name, state,
             app?.Plan?.Primary()?.Member is { } primary ? await apps.NameOfAsync(primary) : null,
-            head.Image.Bytes, DatabaseLimits.BytesMax, head.Sequence, Instant.FromUnixMilliseconds(head.Time),
-            Instant.FromUnixMilliseconds(summary.Earliest), WithShortHistory(problem, summary))
+            head.Image.Bytes + (summary.Database.Actors?.Bytes ?? 0), DatabaseLimits.BytesMax, head.Sequence,
+            Instant.FromUnixMilliseconds(head.Time), Instant.FromUnixMilliseconds(summary.Earliest),
+            WithShortHistory(problem, summary))
         {
             HistoryBytes = summary.History.Bytes,
             HistoryLimitBytes = summary.History.Limit,

@@ -179,14 +179,14 @@ public sealed class ActorCommitTests
     }
 
     [Fact]
-    public void A_removed_app_leaves_no_rows_and_its_successor_accepts_none_of_its_commits()
+    public void A_purged_app_leaves_no_rows_and_its_successor_accepts_none_of_its_commits()
     {
         _world.Begin().Put("\uffff").SetAlarm(1_000_000).Commit();
         Assert.Equal($"{_world.Rows.Under("app-actors/").Skip(1).Sum(row => row.Bytes)}", CountedBytes);
         var late = ActorCalls.Commit(_world.App, _world.Begin().Put("a").Transaction.ToCommit(ActorReply.Done));
         Assert.Throws<Refusal>(() => _world.Ask(AppCalls.Remove(ActorWorld.Name, withData: false)));
 
-        _world.Ask(AppCalls.Remove(ActorWorld.Name, withData: true));
+        _world.Ask(AppCalls.Remove(ActorWorld.Name, withData: true, purges: true));
         _world.Deploy();
 
         Assert.Equal(AppRows.NoSuchApp, Assert.Throws<Refusal>(() => _world.Ask(late)).Code);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -25,11 +26,13 @@ sealed class ActorWorld
 
     public DeployedApp App { get; private set; } = null!;
 
-    public void Deploy()
+    public int Level { get; set; } = ChainLevel.Highest;
+
+    public void Deploy(string name = Name)
     {
         AppBinding[] bindings = [new("CARTS", BindingKind.Actor, "Cart"), new("ORDERS", BindingKind.Queue, Orders)];
-        Ask(AppCalls.Deploy(new() { Name = Name, Main = "index.js", Bindings = bindings }));
-        App = AppCalls.ReadApp(Ask(AppCalls.Get(Name)));
+        Ask(AppCalls.Deploy(new() { Name = name, Main = "index.js", Bindings = bindings }));
+        App = AppCalls.ReadApp(Ask(AppCalls.Get(name)));
     }
 
     /// <exception cref="Refusal">The call was refused, and has changed nothing.</exception>
@@ -72,7 +75,8 @@ sealed class ActorWorld
     }
 
     TableTransaction NewTransaction(string user)
-        => new(Rows, _account, Now, count => _random.GetItems("0123456789"u8, count), RowJson.Of) { User = user };
+        => new(Rows, _account, Now, count => _random.GetItems("0123456789"u8, count), RowJson.Of)
+        { User = user, Level = Level };
 
     /// <summary>A method that is running.</summary>
     public sealed record Method(ActorWorld World, ActorTransaction Transaction)

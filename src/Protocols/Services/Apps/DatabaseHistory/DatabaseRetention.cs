@@ -128,6 +128,20 @@ static class DatabaseRetention
         ];
     }
 
+    /// <summary>Gives a new app the actors' state that was brought back under its name.</summary>
+    public static void OnAppCreated(TableTransaction tx, AppRow app)
+    {
+        if (DatabaseRows.Find(tx, app.Name) is not { Actors: { } kept } database)
+            return;
+        if (tx.User != Call.Root)
+            throw new Refusal(AppCalls.Conflict, $"a removed app has left data under the name '{app.Name}'");
+        ActorRows.Adopt(tx, app, kept);
+        if (database.HasOnlyActors())
+            Delete(tx, database with { Actors = null });
+        else
+            DatabaseRows.Save(tx, database with { Actors = null });
+    }
+
     /// <summary>Without its app, a database stays under that name until a deploy adopts it.</summary>
     /// <param name="seed">See <see cref="DeletionMark.Seed"/>.</param>
     /// <returns>Notes for the user; empty if the app has no database.</returns>
@@ -138,12 +152,13 @@ static class DatabaseRetention
         string[] notes = earlier is [] ? [] : ["the data that was deleted earlier under this name is purged"];
         if (DatabaseRows.Find(tx, app) is not { } database)
             return notes;
-        var kind = NameOfKind(database);
+        var kind = database.HasOnlyActors() ? "actors' state" : NameOfKind(database);
         if (fate == DataFate.Kept)
         {
+            var flags = database.HasOnlyActors() ? "" : $" that is deployed with --{kind} and --adopt-data";
             return
             [
-                $"its {kind} is kept for the next app of this name that is deployed with --{kind} and --adopt-data; "
+                $"its {kind} is kept for the next app of this name{flags}; "
                     + $"`quil app rm {app} --with-data` deletes it",
             ];
         }
@@ -177,6 +192,8 @@ static class DatabaseRetention
 
     static void Delete(TableTransaction tx, DatabaseRow database)
     {
+        if (database.Actors is { } actors)
+            ActorRows.Discard(tx, actors);
         BranchHolds.Release(tx, database.Id, LastSequence);
         tx.Remove(DatabaseRows.Prefix + database.App);
         tx.Remove(DatabaseRows.UploadsKey(database.Id));

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>What the removal of an app does to its database or volume.</summary>
+/// <summary>What the removal of an app does to its database or volume, and to its actors' state.</summary>
 enum DataFate
 {
     Kept,
@@ -34,6 +34,17 @@ static class DeletedData
         var name = database.App + Separator + TableTransaction.Sorted(tx.NextNumber());
         Rename(tx, database with { Deleted = mark }, name);
         return mark;
+    }
+
+    /// <summary>Call this before an app is removed. The state of its actors then shares the fate of its history.
+    /// </summary>
+    public static void KeepActors(TableTransaction tx, AppRow app)
+    {
+        if (!ActorSetup.HasState(tx, app.Serial))
+            return;
+        var database = DatabaseRows.Find(tx, app.Name) ?? DatabaseRows.Create(tx, app.Name);
+        Invariant.Require(database.Actors is null, "an app adopts the actors that were kept under its name");
+        DatabaseRows.Save(tx, database with { Actors = ActorRows.Find(tx, app.Serial)!.Detach() });
     }
 
     /// <summary>Turns deleted data into that which a removed app has left.</summary>

@@ -64,6 +64,11 @@ sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token
     /// <summary>Null unless its app has upgraded PostgreSQL.</summary>
     public UpgradeMark? Upgrade { get; init; }
 
+    /// <summary>Null unless a removed app has left the state of its actors. The history may then be empty.</summary>
+    public KeptActors? Actors { get; init; }
+
+    public bool HasOnlyActors() => Actors is not null && Head.Sequence == 0;
+
     public SnapshotRow SnapshotOf(ChunkObjects objects) => new(Head, objects, ReplayCost) { LogBytes = LogBytes };
 }
 
@@ -71,6 +76,11 @@ sealed record DatabaseRow(string App, long Id, DatabasePosition Head, long Token
 /// <param name="Until">Until then it can be brought back, in milliseconds since 1970.</param>
 /// <param name="Seed">That of the app's builds, whose generated passwords protect the data; null for none.</param>
 sealed record DeletionMark(string App, long Until, string? Seed);
+
+/// <summary>The rows of actors that no app has.</summary>
+/// <param name="Origin">The serial of the app under which they lie.</param>
+/// <param name="Bytes">Their memory, which still counts towards the limit of all apps.</param>
+sealed record KeptActors(long Origin, long Bytes);
 
 /// <summary>What the undo of an upgrade returns to.</summary>
 /// <param name="Sequence">The last position with the old data.</param>

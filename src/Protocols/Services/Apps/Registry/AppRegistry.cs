@@ -279,6 +279,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         }
         var app = new AppRow(name, tx.NextNumber(), 0, 0, 0, tx.Now, tx.Now, IsDisabled: false);
         tx.Put(AppRows.NameKey(app.Serial), name);
+        DatabaseRetention.OnAppCreated(tx, app);
         return app;
     }
 
@@ -358,6 +359,8 @@ sealed class AppRegistry(TableTransaction tx, Input input)
             throw new Refusal(AppCalls.Conflict,
                 $"the actors of '{app.Name}' have state; `quil app rm {app.Name} --with-data` deletes it too");
         }
+        if (Fate == DataFate.Deleted && tx.Level >= ChainLevel.Defaults)
+            DeletedData.KeepActors(tx, app);
         var removed = new VersionSwitch(tx, app).Remove();
         return removed with { Notes = AppCopies.OnAppRemoved(tx, app.Name, Fate) };
     }

@@ -3,12 +3,16 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Exists for each app that has actor rows.</summary>
 /// <param name="Bytes">The memory of those rows.</param>
 /// <param name="WakeAt">The time of the app's one table alarm, which serves all of its actors.</param>
-sealed record ActorUsageRow(string App, long Bytes = 0, long? WakeAt = null);
+sealed record ActorUsageRow(string App, long Bytes = 0, long? WakeAt = null)
+{
+    /// <summary>Null unless the app has adopted the rows. See <see cref="KeptActors.Origin"/>.</summary>
+    public long? Origin { get; init; }
+}
 
 /// <summary>The rows of one app's actors, with their memory accounted for. Keys are relative to the app.</summary>
 sealed class ActorRows(TableTransaction tx, string app, long serial)
 {
-    readonly string _prefix = UsageKey(serial) + "/";
+    readonly string _prefix = PrefixOf(tx.Get<ActorUsageRow>(UsageKey(serial))?.Origin ?? serial);
 
     public TableTransaction Transaction => tx;
 
@@ -22,6 +26,19 @@ sealed class ActorRows(TableTransaction tx, string app, long serial)
     /// <returns>Null if the app has no actor rows.</returns>
     public static ActorRows? Find(TableTransaction tx, long serial)
         => tx.Get<ActorUsageRow>(UsageKey(serial)) is { } usage ? new(tx, usage.App, serial) : null;
+
+    /// <summary>Gives the rows to a new app. Its first table alarm finds the alarms that are due.</summary>
+    public static void Adopt(TableTransaction tx, AppRow app, KeptActors kept)
+    {
+        tx.Put(UsageKey(app.Serial), new ActorUsageRow(app.Name, kept.Bytes) { Origin = kept.Origin });
+        Find(tx, app.Serial)!.Save(wakeAt: tx.Now);
+    }
+
+    public static void Discard(TableTransaction tx, KeptActors kept)
+    {
+        tx.Put(TableTransaction.ActorBytesKey, tx.Get<long>(TableTransaction.ActorBytesKey) - kept.Bytes);
+        tx.Discard(PrefixOf(kept.Origin));
+    }
 
     public byte[]? this[string key] => tx.Rows[_prefix + key];
 
@@ -59,7 +76,7 @@ sealed class ActorRows(TableTransaction tx, string app, long serial)
     public void Save(long? wakeAt)
     {
         var before = tx.Get<ActorUsageRow>(UsageKey(serial)) ?? new(app);
-        var after = new ActorUsageRow(app, before.Bytes + Growth, wakeAt);
+        var after = before with { Bytes = before.Bytes + Growth, WakeAt = wakeAt };
         if (Growth != 0)
             tx.Put(TableTransaction.ActorBytesKey, tx.Get<long>(TableTransaction.ActorBytesKey) + Growth);
         if (after.Bytes == 0)
@@ -73,14 +90,18 @@ sealed class ActorRows(TableTransaction tx, string app, long serial)
         Growth = 0;
     }
 
-    public void DiscardAll()
+    /// <summary>Takes the rows from their app, and stops their alarms.</summary>
+    public KeptActors Detach()
     {
-        Growth = -tx.Get<ActorUsageRow>(UsageKey(serial))!.Bytes;
         Save(wakeAt: null);
-        tx.Discard(_prefix);
+        var usage = tx.Get<ActorUsageRow>(UsageKey(serial))!;
+        tx.Remove(UsageKey(serial));
+        return new(usage.Origin ?? serial, usage.Bytes);
     }
 
     static string UsageKey(long serial) => $"app-actors/{serial:x}";
+
+    static string PrefixOf(long serial) => UsageKey(serial) + "/";
 
     void Measure(Action change)
     {

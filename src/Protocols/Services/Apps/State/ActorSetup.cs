@@ -15,9 +15,9 @@ static class ActorSetup
     /// <param name="after">Null if the app is removed.</param>
     public static void Apply(TableTransaction tx, long serial, AppManifest? before, AppManifest? after)
     {
-        if (after is null)
-            ActorRows.Find(tx, serial)?.DiscardAll();
-        else if (ClassesOf(after).Any() && (before is null || !ClassesOf(before).Any()))
+        if (after is null && ActorRows.Find(tx, serial) is { } rows)
+            ActorRows.Discard(tx, rows.Detach());
+        else if (after is not null && ClassesOf(after).Any() && (before is null || !ClassesOf(before).Any()))
             AppQueues.Ensure(tx, after.Name, serial, AppNames.ActorQueue(after.Name));
     }
 }
