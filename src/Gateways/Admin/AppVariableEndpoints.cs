@@ -22,14 +22,14 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
             http, VariableCalls.Reveal(AppRequests.Name(http), http.PathValue(AppVariableRoutes.Variable))))),
     ];
 
-    /// <summary>Puts a caller's secrets into the list. Those of a token for named apps reach only the running app,
-    /// since they could otherwise steer an administrator's build.</summary>
+    /// <summary>Puts a caller's secrets into the list. Those of a deploy token reach only the running app, since they
+    /// could otherwise steer an administrator's build.</summary>
     /// <param name="secrets">A null value removes one.</param>
     /// <returns>Null if the caller must change only the app's secrets.</returns>
     public async Task<AppUpdate?> TrySetSecretsAsync(
         HttpContext http, AppPlatform apps, IReadOnlyDictionary<string, string?> secrets)
     {
-        if (AdminCaller.Of(http).Token is not (null or { Scope: AdminToken.All }))
+        if (AdminCaller.Of(http).Token is not (null or { Scope: AdminToken.All } or { IsManager: true }))
             return null;
         var change = new VariableChange
         {
@@ -75,7 +75,7 @@ sealed class AppVariableEndpoints(AdminContext context) : ICommandPalette
         if (!change.IsDeferred)
             await apps.Deployer.CheckChangeAsync(name, change, http.RequestAborted);
         return AppCalls.ReadUpdate(await AskAsync(http, AdminCaller.Of(http).Token?.App is null
-            ? VariableCalls.Change(name, change, sparesBuildOnly) : VariableCalls.ChangeSecrets(name, change)));
+            ? VariableCalls.Change(name, change, sparesBuildOnly) : VariableCalls.ChangeByToken(name, change)));
     }
 
     Task<Answer> AskAsync(HttpContext http, Call call) => context.Services!.AskAsync(call, http.RequestAborted);

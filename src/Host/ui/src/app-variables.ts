@@ -25,6 +25,8 @@ interface Entry { value?: string; forBuilds?: boolean; isPlain?: boolean }
 
 interface Change { set?: Record<string, Entry>; remove?: string[] }
 
+const onlyForApp = "With this token, only the running app gets the change. Builds keep their values.";
+
 export const variablesField: FieldOptions =
   { lines: "", example: "API_KEY=value", hint: "One NAME=value in each line, as in a .env file." };
 
@@ -100,25 +102,27 @@ function changesOf({ name, kind, forApp, forBuilds, overriddenBy, value: shown }
     const run = async () => (await post<{ value: string }>(`${path}/variables/${name}/reveal`)).value;
     return [{ name: "Reveal", title: name, run }];
   }
-  return [...when(kind === "build-only" || (overriddenBy && kind === "app-only"), {
+  const isAdmin = may("all");
+  return [...when(isAdmin && (kind === "build-only" || (overriddenBy && kind === "app-only")), {
     name: "Use everywhere", title: `Use ${name} everywhere`, submit: "Save", fields: apply,
     help: "It keeps its value, overrides the project's files, and reaches the app's environment.",
     run: choice => save(list, { set: { [name]: {} } }, choice),
   }), {
     name: "Edit", title: `Edit ${name}`, submit: "Save", done: `${name} is saved.`,
-    fields: {
+    fields: isAdmin ? {
       "New value": { lines: shown ?? "", hint: "Leave it empty to keep the present value." },
       "Builds can read it": forBuildsField(forBuilds), ...apply,
-    },
-    run: (text, isRead, choice) => {
+    } : { "New value": { lines: shown ?? "", isRequired: true, hint: onlyForApp }, ...apply },
+    run: (text, ...rest) => {
       const value = text.replace(/\n$/, "") || undefined;
       const isPlain = value !== undefined && shown !== undefined ? true : undefined;
-      return save(list, { set: { [name]: { value, forBuilds: isRead !== "", isPlain } } }, choice);
+      const isRead = isAdmin ? rest.shift() !== "" : undefined;
+      return save(list, { set: { [name]: { value, forBuilds: isRead, isPlain } } }, rest[0]);
     },
-  }, {
+  }, ...when(isAdmin || forApp, {
     name: "Delete", title: `Delete ${name}`, warning: "Its value cannot be recovered.", fields: apply,
     done: `${name} is deleted.`, run: choice => save(list, { remove: [name] }, choice),
-  }];
+  })];
 }
 
 function adding(list: List): Action {
@@ -134,14 +138,17 @@ function adding(list: List): Action {
     return lines;
   };
   return may("manage") ? {
-    ...act, needs: "manage",
+    ...act, needs: "manage", help: may("all") ? undefined : onlyForApp,
     fields: {
-      ...fields, "Builds can read them": forBuildsField(false),
+      ...fields, ...may("all") && { "Builds can read them": forBuildsField(false) },
       "They are no secrets": { isChecked: false, hint: "Their values are then shown in this list." },
       ...applyField(list),
     },
-    run: async (lines, replaces, isRead, isPlain, choice) => save(list,
-      { set: entriesOf(checked(lines, replaces), isRead ? true : undefined, isPlain ? true : undefined) }, choice),
+    run: async (lines, replaces, ...rest) => {
+      const [isRead, isPlain, choice] = may("all") ? rest : ["", ...rest];
+      const set = entriesOf(checked(lines, replaces), isRead ? true : undefined, isPlain ? true : undefined);
+      return save(list, { set }, choice);
+    },
   } : {
     ...act, fields, needs: "deploy", help: "The app restarts with them.",
     run: async (lines, replaces) =>
@@ -159,7 +166,7 @@ async function rebuild({ app, build }: List): Promise<unknown> {
 }
 
 function applyField({ build, isDeployed }: List): Record<string, Field> {
-  const anew: Record<string, string> = build === undefined ? {} : { "Now, with a new build": "rebuild" };
+  const anew: Record<string, string> = build === undefined || !may("all") ? {} : { "Now, with a new build": "rebuild" };
   return !isDeployed ? {}
     : { Apply: { choices: { "Now, with a restart": "restart", ...anew, "With the next deploy": "later" } } };
 }

@@ -10,6 +10,10 @@ public sealed class VariableListTests : BuildTest
 
     VariablesView View => VariableCalls.Read<VariablesView>(World.Ask(VariableCalls.Describe("shop")));
 
+    Dictionary<string, ListedVariable> ForBuilds
+        => VariableList.Of(new(World.Rows, World.Account, World.Now, static _ => [], RowJson.Of), "shop")
+            .OfAdministrators();
+
     [Fact]
     public void A_variable_that_precedes_the_app_reaches_its_first_version_and_ends_with_it()
     {
@@ -276,24 +280,46 @@ public sealed class VariableListTests : BuildTest
     public void An_app_token_changes_the_running_app_and_nothing_that_builds_read()
     {
         Set("KEY", "one", forBuilds: true);
-        Assert.Equal(Refusal.Denied, World.Ask(ByToken(new("early"))).Code);
         World.Apply(AppCalls.Deploy(Server));
-        var listed = World.Rows[VariableList.Prefix + "shop"];
-        Call[] refused =
-        [
-            ByToken(new("two", ForBuilds: true)), ByToken(new("two") { IsPlain = true }),
-            ByToken(new(ForBuilds: false)), ByToken(new("two"), isDeferred: true),
-        ];
-        Assert.All(refused, call => Assert.Equal(Refusal.Denied, World.Ask(call).Code));
+        var before = Assert.Single(ForBuilds);
+        VariableSetting[] refused = [new("two", ForBuilds: true), new("two", ForBuilds: false), new()];
+        Assert.All(refused, setting => Assert.Equal(Refusal.Denied, World.Ask(ByToken("KEY", setting)).Code));
 
-        World.Apply(ByToken(new("two")));
+        World.Apply(ByToken("KEY", new("two") { IsPlain = true }));
+        World.Apply(ByToken("OWN", new("three")));
+
+        Assert.Equal(("two", "three"), (Live().Secrets["KEY"], Live().Secrets["OWN"]));
+        VariableView[] views =
+            [new("KEY", VariableSurvey.Separate, true, true) { Value = "two" }, new("OWN", "app-only", true, false)];
+        Assert.Equal(views, View.Items);
+        Assert.Equal(before, Assert.Single(ForBuilds));
+        Assert.Throws<Refusal>(() => Set("KEY", null));
+
+        World.Apply(VariableCalls.ChangeByToken("shop", new() { Remove = ["KEY", "OWN"] }));
+
+        Assert.Empty(Live().Secrets);
+        Assert.Equal(before, Assert.Single(ForBuilds));
+        World.Apply(VariableCalls.Change("shop", new() { Remove = ["KEY"] }));
+        Assert.Empty(ForBuilds);
+    }
+
+    [Fact]
+    public void An_app_token_stores_secrets_for_the_first_deploy_and_for_the_next()
+    {
+        World.Ask(ByToken("KEY", new("one"), isDeferred: true)).Open();
+        Assert.Empty(ForBuilds);
+        World.Apply(AppCalls.Deploy(Server));
+
+        World.Apply(ByToken("KEY", new("two"), isDeferred: true));
+        Assert.Equal("one", Live().Secrets["KEY"]);
+        World.Apply(AppCalls.Deploy(Server));
 
         Assert.Equal("two", Live().Secrets["KEY"]);
-        Assert.Equal(listed, World.Rows[VariableList.Prefix + "shop"]);
-
-        static Call ByToken(VariableSetting setting, bool isDeferred = false) => VariableCalls.ChangeSecrets("shop",
-            new() { Set = new Dictionary<string, VariableSetting> { ["KEY"] = setting }, IsDeferred = isDeferred });
+        Assert.Empty(ForBuilds);
     }
+
+    static Call ByToken(string name, VariableSetting setting, bool isDeferred = false) => VariableCalls.ChangeByToken(
+        "shop", new() { Set = new Dictionary<string, VariableSetting> { [name] = setting }, IsDeferred = isDeferred });
 
     void CancelRollout()
     {

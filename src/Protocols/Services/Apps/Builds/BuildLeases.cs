@@ -159,7 +159,7 @@ sealed class BuildLeases(TableTransaction tx)
                 IsOpenByDefault = app is null ? build.IsByAdmin
                     : AppRows.Manifest(tx, app).Process?.IsOpenByDefault == true,
                 LiveInputs = BuildInputs.ToSkip(tx, build),
-                Listed = VariableList.Of(tx, build.App).Present(),
+                Listed = VariableList.Of(tx, build.App).OfAdministrators(),
             };
         }
         var needsData = app is null && !build.IsDryRun && DatabaseRows.Find(tx, build.App) is null;

@@ -68,7 +68,7 @@ sealed class BuildService(TableTransaction tx, Input input)
     {
         WithoutSource = [.. BuildRows.Of(tx, App).Where(one => !_queue.CanRepeat(one)).Select(one => one.Number)],
         ListedForBuilds =
-            [.. VariableList.Of(tx, App).Present().Where(one => one.Value.IsForBuilds).Select(one => one.Key)],
+            [.. VariableList.Of(tx, App).OfAdministrators().Where(one => one.Value.IsForBuilds).Select(one => one.Key)],
     };
 
     BuildList Latest() => new(

@@ -59,7 +59,7 @@ static class Promotion
 
     static IEnumerable<string> NotesOnBuild(TableTransaction tx, AppRow source)
     {
-        var names = VariableList.Of(tx, source.Name).Present().Where(static one => one.Value.IsForBuilds)
+        var names = VariableList.Of(tx, source.Name).OfAdministrators().Where(static one => one.Value.IsForBuilds)
             .Select(static one => one.Key).Union(AppSource.Find(tx, source.Name)?.Variables.Keys ?? []);
         if (string.Join(", ", names.Order(StringComparer.Ordinal)) is [_, ..] list)
             yield return $"the builds of '{source.Name}' get its {list}, so the files may contain those values";

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The variables that administrators have set for an app, which need not exist yet. They override the
+/// <summary>The variables that have been set for an app, which need not exist yet. They override the
 /// project's files. <see cref="AppSecrets"/> has the values with which the app runs now, and a deploy adds the pending
 /// ones. Property names are a stored format.</summary>
 sealed record VariableList
@@ -45,10 +45,16 @@ sealed record VariableList
     public Dictionary<string, ListedVariable> Present()
         => Entries.Where(static one => one.Value.Value is not null).ToDictionary();
 
+    /// <summary>Those that administrators have given a value. Any other could steer an administrator's build, if only
+    /// through a reference in a Compose file.</summary>
+    public Dictionary<string, ListedVariable> OfAdministrators() => Entries
+        .Select(static one => KeyValuePair.Create(one.Key, one.Value.OfAdministrator()))
+        .Where(static one => one.Value.Value is not null).ToDictionary();
+
     public VariableList With(IReadOnlyDictionary<string, ListedVariable> changes)
     {
         var all = changes.UnionBy(Entries, static one => one.Key).ToList();
-        var forgotten = all.Where(static one => one.Value is { Value: null, IsPending: false })
+        var forgotten = all.Where(static one => one.Value is { Value: null, IsPending: false, Hidden: null })
             .OrderByDescending(static one => one.Value.Changed).Skip(RemovedKept);
         return this with { Entries = all.Except(forgotten).ToDictionary() };
     }
@@ -87,7 +93,7 @@ sealed record VariableList
     {
         var read = next.Process is { IsCompose: true, Stack.Choices.Referenced: { } referenced } ? referenced : [];
         var filled = next.Process?.Stack?.References?.Complete ?? [];
-        var missed = Present().Where(one
+        var missed = OfAdministrators().Where(one
             => (read.Contains(one.Key) && !filled.Contains(one.Key)) || (one.Value.IsForBuilds && read is []));
         if (string.Join(", ", missed.Select(static one => one.Key).Order(StringComparer.Ordinal)) is [_, ..] names)
         {
@@ -109,6 +115,15 @@ sealed record ListedVariable(string? Value, bool IsForBuilds, long Changed, bool
 {
     /// <summary>True if it was set as no secret, so that its value is shown.</summary>
     public bool? IsPlain { get; init; }
+
+    /// <summary>True if a token for named apps has changed it last. Only the running app gets that change, and
+    /// <see cref="IsForBuilds"/> and <see cref="Changed"/> describe the <see cref="Hidden"/> value.</summary>
+    public bool? IsByToken { get; init; }
+
+    /// <summary>The administrator's value that such a change has replaced, and that builds still get.</summary>
+    public string? Hidden { get; init; }
+
+    public ListedVariable OfAdministrator() => IsByToken == true ? new(Hidden, IsForBuilds, Changed, false) : this;
 
     public override string ToString() => $"a variable of change {Changed}";
 }

@@ -24,8 +24,8 @@ static class VariableCalls
         => Of(nameof(Change), new(app) { Change = change, SparesBuildOnly = sparesBuildOnly });
 
     /// <summary>Like <see cref="Change"/>, for a token of named apps.</summary>
-    public static Call ChangeSecrets(string app, VariableChange change)
-        => Of(nameof(ChangeSecrets), new(app) { Change = change });
+    public static Call ChangeByToken(string app, VariableChange change)
+        => Of(nameof(ChangeByToken), new(app) { Change = change });
 
     public static T Read<T>(Answer answer) => VariableJson.Default.Decode<T>(answer);
 
@@ -42,8 +42,8 @@ static class VariableCalls
             nameof(NextSecrets) => VariableJson.Default.ToOutput(NextSecretsOf(tx, request.App)),
             nameof(Change) => RegistryJson.ToNode(
                 new VariableEditor(tx, request.App).Apply(request.Change!, request.SparesBuildOnly)),
-            nameof(ChangeSecrets) => RegistryJson.ToNode(
-                new VariableEditor(tx, request.App).ApplyToSecrets(request.Change!)),
+            nameof(ChangeByToken) => RegistryJson.ToNode(
+                new VariableEditor(tx, request.App).ApplyByToken(request.Change!)),
             _ => throw Refusal.UnknownAction(action),
         };
     }

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>Checks and applies an administrator's changes of a <see cref="VariableList"/>. A value outside the
+/// <summary>Checks and applies the changes of a <see cref="VariableList"/>. A value outside the
 /// list, which only builds or only the app get, stays as it is until a change names it.</summary>
 sealed class VariableEditor(TableTransaction tx, string name)
 {
@@ -15,6 +15,8 @@ sealed class VariableEditor(TableTransaction tx, string name)
     AppManifest Manifest => field ??= _app is null ? new() { Name = name } : AppRows.Manifest(tx, _app);
 
     IReadOnlyDictionary<string, ListedVariable> Present => field ??= _list.Present();
+
+    IReadOnlyDictionary<string, ListedVariable> OfAdministrators => field ??= _list.OfAdministrators();
 
     IReadOnlyDictionary<string, string> BuildOnly
         => field ??= AppSource.Find(tx, name)?.Variables ?? new Dictionary<string, string>();
@@ -36,24 +38,40 @@ sealed class VariableEditor(TableTransaction tx, string name)
             .Select(static one => one.Key).Concat(sparesBuildOnly ? [] : removed));
         var changesOnlyReach = removed is [] && set.Values.All(static one => one?.Value is null)
             && !changes.Values.Any(static one => one.IsPending);
-        var update = Store(changes, change.IsDeferred || changesOnlyReach);
-        return update with { Notes = [.. update.Notes, .. new VariableSurvey(tx, name).NotesOn(changes)] };
+        return WithNotes(Store(changes, change.IsDeferred || changesOnlyReach), changes);
     }
 
-    /// <summary>Changes only what the running app gets. Any entry of the list could steer an administrator's build,
-    /// if only through a reference in a Compose file.</summary>
-    public AppUpdate ApplyToSecrets(VariableChange change)
+    /// <summary>For a token of named apps, which changes what the app gets and nothing that builds get.</summary>
+    public AppUpdate ApplyByToken(VariableChange change)
     {
         var (set, removed) = PartsOf(change);
-        if (_app is null || change.IsDeferred
-            || set.Values.Any(static one => one is not { Value: not null, ForBuilds: not true, IsPlain: not true }))
+        if (set.Values.Any(static one => one is not { Value: not null, ForBuilds: null }))
         {
-            throw new Refusal(Refusal.Denied, "only an administrator sets variables that builds can read; this token "
-                + $"changes the secrets of a deployed app at once, as with `quil app secret set {name} NAME`");
+            throw new Refusal(Refusal.Denied, "only an administrator chooses what builds can read; with this token, "
+                + "give each variable a value, and leave out --build and --no-build");
         }
-        var secrets = removed.Aggregate(Secrets, (all, one) => AppSecrets.With(all, Manifest, one, null));
-        return new ProcessRollouts(tx, _app.Serial).SetSecrets(
-            set.Aggregate(secrets, (all, one) => AppSecrets.With(all, Manifest, one.Key, one.Value.Value)));
+        var changes = set.ToDictionary(static one => one.Key, one => ByToken(one.Key, EntryOf(one.Key, one.Value)));
+        foreach (var variable in removed)
+        {
+            changes[variable] = Present.ContainsKey(variable) || Secrets.ContainsKey(variable)
+                ? ByToken(variable, RemovalOf(variable, sparesBuildOnly: true)) : throw Missing(variable);
+        }
+        if (AppSource.Find(tx, name)?.Preview is { } mark)
+            return ApplyToPreview(change, changes, mark);
+        RequireRoom(changes);
+        if (_app is null)
+            AppSource.FindOrNew(tx, name).Save(tx);
+        return WithNotes(Store(changes, change.IsDeferred), changes);
+    }
+
+    AppUpdate WithNotes(AppUpdate update, Dictionary<string, ListedVariable> changes)
+        => update with { Notes = [.. update.Notes, .. new VariableSurvey(tx, name).NotesOn(changes)] };
+
+    ListedVariable ByToken(string variable, ListedVariable entry)
+    {
+        var kept = _list.Entries.GetValueOrDefault(variable)?.OfAdministrator() ?? new(null, false, 0, false);
+        return entry with
+        { IsByToken = true, Hidden = kept.Value, IsForBuilds = kept.IsForBuilds, Changed = kept.Changed };
     }
 
     static (IReadOnlyDictionary<string, VariableSetting> Set, IReadOnlyList<string> Removed) PartsOf(
@@ -69,12 +87,12 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     ListedVariable EntryOf(string variable, VariableSetting setting)
     {
-        var old = Present.GetValueOrDefault(variable);
-        var value = setting.Value ?? PresentValueOf(variable, old);
+        var old = OfAdministrators.GetValueOrDefault(variable);
+        var value = setting.Value ?? PresentValueOf(variable, Present.GetValueOrDefault(variable));
         var isForBuilds = setting.ForBuilds ?? old?.IsForBuilds
             ?? (setting.Value is null && BuildOnly.ContainsKey(variable));
         var isSame = old?.Value == value && old.IsForBuilds == isForBuilds;
-        var isPlain = setting.IsPlain ?? (setting.Value is null && old?.IsPlain == true);
+        var isPlain = setting.IsPlain ?? (setting.Value is null && Present.GetValueOrDefault(variable)?.IsPlain == true);
         if (setting is { IsPlain: true, Value: null })
             throw new Refusal(Refusal.Invalid, $"a stored secret is never shown, so give the value of {variable}");
         if (isPlain)
@@ -87,8 +105,9 @@ sealed class VariableEditor(TableTransaction tx, string name)
     string PresentValueOf(string variable, ListedVariable? old)
     {
         var running = old is { IsPending: true } ? null : Secrets.GetValueOrDefault(variable);
-        return new[] { old?.Value, running, BuildOnly.GetValueOrDefault(variable) }.OfType<string>().Distinct().ToList()
-            switch
+        string?[] values = [old?.Value, running, BuildOnly.GetValueOrDefault(variable),
+            OfAdministrators.GetValueOrDefault(variable)?.Value];
+        return values.OfType<string>().Distinct().ToList() switch
         {
             [var only] => only,
             [] => throw Missing(variable),
@@ -99,7 +118,7 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     ListedVariable RemovalOf(string variable, bool sparesBuildOnly)
     {
-        var old = Present.GetValueOrDefault(variable);
+        var old = OfAdministrators.GetValueOrDefault(variable) ?? Present.GetValueOrDefault(variable);
         var dropsBuildOnly = !sparesBuildOnly && BuildOnly.ContainsKey(variable);
         return old is not null || dropsBuildOnly || Secrets.ContainsKey(variable)
             ? new(null, dropsBuildOnly || old?.IsForBuilds == true, tx.NextNumber(), Secrets.ContainsKey(variable))

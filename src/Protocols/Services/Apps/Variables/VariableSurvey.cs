@@ -76,8 +76,9 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
         var forBuilds = _source.Variables.GetValueOrDefault(variable);
         var isListed = entry?.Value is not null;
         var isLeaving = entry is { Value: null, IsPending: true };
-        var kind = (isListed, forBuilds, isLeaving ? null : secret) switch
+        var kind = (isListed, forBuilds ?? entry?.Hidden, isLeaving ? null : secret) switch
         {
+            (true, null, _) when entry!.IsByToken == true => AppOnly,
             (true, null, var running) when entry!.IsPending || running == entry.Value => Listed,
             (true, _, null) when !entry!.IsPending => BuildOnly,
             (false, null, null) => Listed,
@@ -85,7 +86,8 @@ sealed partial class VariableSurvey(TableTransaction tx, string name)
             (false, null, not null) => AppOnly,
             _ => Separate,
         };
-        return new(variable, kind, kind != BuildOnly, forBuilds is not null || (isListed && entry!.IsForBuilds))
+        var isForSteps = entry?.OfAdministrator() is { Value: not null, IsForBuilds: true };
+        return new(variable, kind, kind != BuildOnly, forBuilds is not null || isForSteps)
         {
             // A deploy token may have replaced it with a secret.
             Value = entry is { IsPlain: true } && (entry.IsPending || entry.Value == secret) ? entry.Value : null,
