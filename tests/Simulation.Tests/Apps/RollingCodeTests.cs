@@ -11,6 +11,7 @@ namespace QuilActors.Simulation.Tests.Apps;
 public sealed class RollingCodeTests : ProcessTest
 {
     static readonly AppProcess Shop = WithPostgres(WithWorker with { Web = "query", Release = "migrate" }, "db");
+    static readonly StackService Proxy = Of("proxy", "proxy"), Api = Of("api", "api") with { Ports = [80], User = "a" };
 
     public RollingCodeTests()
     {
@@ -33,6 +34,21 @@ public sealed class RollingCodeTests : ProcessTest
         {
             await process.SleepAsync(20);
             return await Processes.CallAsync(process, "postgres", "imported") is [_, ..] ? 0 : 1;
+        };
+        // Like nginx, it looks its upstream up only once.
+        Processes.Programs["proxy"] = process =>
+        {
+            var api = process.Spec.FindService("api")!;
+            return process.ServeAsync(request => Processes.CallAsync(process, api, request));
+        };
+        Processes.Programs["api"] = async process =>
+        {
+            await process.SleepAsync(5);
+            return await process.ServeAsync(async request =>
+            {
+                await process.SleepAsync(request == "slow" ? 25 : 0.1);
+                return process.Spec.Container!.User!;
+            });
         };
         Net.Ask<object>(new CreateBucket(AppNames.Bucket));
     }
@@ -180,6 +196,76 @@ public sealed class RollingCodeTests : ProcessTest
         Assert.Equal("other", Find("query").Spec.Container!.User);
         var kept = site with { Mounts = [new(MountKind.Volume, "/data")] };
         Assert.InRange(LongestWait(() => RollOut(Deploy(Stack(kept, Of("db", "db"))))), 1, 60);
+    }
+
+    [Fact]
+    public void A_service_behind_a_proxy_is_replaced_with_the_proxy_and_fails_no_request()
+    {
+        var (db, worker) = (Of("db", "db"), Of("worker", "work"));
+        RollOut(Deploy(Stack(Proxy, Api, db, worker)));
+        Net.Run(5);
+        var (first, bystander) = (Find("api"), Find("db"));
+        var slow = Net.Await(() => Task.FromResult(Processes.RequestAsync(World.Nodes[0], App, "slow")));
+
+        var longest = LongestWait(() =>
+        {
+            var broken = Of("api", "fail") with { Restart = RestartPolicy.No };
+            Assert.NotNull(Finish(Begin(Deploy(Stack(Proxy, broken, db, worker)))).Error);
+            RollOut(Deploy(Stack(Proxy, Api with { User = "b" }, db, worker with { User = "b" })));
+            Assert.Equal("b", Write(""));
+            RollOut(Deploy(Stack(Proxy, Api with { User = "c" }, db, worker with { User = "b" })));
+        });
+
+        Assert.InRange(longest, 0, 0.9);
+        Assert.Equal(new(200, "a"), Net.Await(() => slow));
+        Net.Run(1);
+        Assert.Equal(("c", false, true), (Write(""), first.IsRunning, bystander.IsRunning));
+        Assert.Equal(["api", "db", "proxy", "work"], Processes.Running.Select(one => one.Command).Order());
+    }
+
+    [Fact]
+    public void A_worker_of_a_compose_file_runs_on_through_a_broken_version()
+    {
+        RollOut(Deploy(Stack(Of("db", "db"), Of("worker", "work"))));
+        var worker = Find("work");
+
+        var broken = Of("worker", "fail") with { Restart = RestartPolicy.No };
+        Assert.NotNull(Finish(Begin(Deploy(Stack(Of("db", "db"), broken)))).Error);
+        Net.Run(5);
+
+        Assert.Same(worker, Find("work"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_service_keeps_its_address_if_a_caller_has_a_volume_or_files(bool hasVolume)
+    {
+        var proxy = hasVolume ? Proxy with { Mounts = [new(MountKind.Volume, "/data")] } : Proxy;
+        RollOut(Deploy(Stack(proxy, Api)));
+        var caller = Find("proxy");
+        caller.Written.AddRange(hasVolume ? [] : [new("/uploads", "/uploads/a")]);
+
+        RollOut(Deploy(Stack(proxy, Api with { User = "b" })));
+        Net.Run(5);
+
+        Assert.Equal(("b", true), (Write(""), caller.IsRunning));
+    }
+
+    [Fact]
+    public void A_caller_with_the_address_of_a_failed_successor_starts_again()
+    {
+        var proxy = Proxy with { Mounts = [new(MountKind.Volume, "/data")] };
+        RollOut(Deploy(Stack(proxy, Api)));
+        Net.Run(5);
+        Processes.Programs["api"] = static _ => Task.FromResult(1);
+
+        var restart = Begin(ProcessCalls.Restart(App));
+        Net.Run(100);
+        Assert.NotNull(Finish(restart).Error);
+        Net.Run(5);
+
+        Assert.Equal("a", Write(""));
     }
 
     string Write(string record) => Net.Await(() => Processes.RequestAsync(World.Nodes[Via], App, record)).Text;

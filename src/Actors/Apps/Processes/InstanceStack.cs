@@ -19,7 +19,7 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
     readonly AppProcess _settings = app.Manifest.Process!;
 
     // No service can have this name.
-    readonly string _hostName = $"#{instance.Assigned.Id}";
+    readonly SandboxKey _key = new($"#{instance.Assigned.Id}");
     bool _isOwner;
     LocalService? _entered;
 
@@ -111,7 +111,7 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
             await new MaintenanceRun(scope, instance, Running).RunAsync(maintenance, throwIfInterrupted);
         var completed = instance.IsCandidate ? [] : instance.Plan?.Completed?.Split(' ') ?? [];
         var applying = Running.ApplyAsync(specs.Stack.Services, service => isRestart && service.Exports.Count == 0,
-            completed, throwIfInterrupted, overlaps: instance.IsCandidate && !await WouldLoseFilesAsync(Running));
+            completed, throwIfInterrupted, await FindReplaceableAsync(Running));
         // The endpoint of a changed web service is closed by now. Other members need not wait for a slow stop.
         instance.Status = instance.Status with { IsServing = Running.Endpoint is not null };
         await applying;
@@ -138,7 +138,7 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
         });
     }
 
-    public ProcessSpec Place(ProcessSpec spec) => Running?.Place(spec, _hostName)
+    public ProcessSpec Place(ProcessSpec spec) => Running?.Place(spec, _key)
         ?? spec with { PrivateNames = instance.App.PrivateNames(_settings.Stack) };
 
     public void ThrowIfEnded()
@@ -191,14 +191,24 @@ sealed class InstanceStack(InstanceScope scope, LocalInstance instance, Deployed
 
     public void Dispose()
     {
-        Running?.Release(_hostName);
+        Running?.Release(_key);
         if (_isOwner)
             Running?.End();
     }
 
-    /// <summary>A web service that restarts unchanged keeps its files, so it must end before it starts again.</summary>
-    async Task<bool> WouldLoseFilesAsync(RunningStack stack)
-        => stack.Endpoint is { } web && await web.Link.Process.FindWrittenAsync(_settings.Scratch ?? []) is [_, ..];
+    /// <summary>The services that may run on beside their successors. One that restarts unchanged keeps its files, so
+    /// it must end before it starts again.</summary>
+    async Task<List<LocalService>> FindReplaceableAsync(RunningStack stack)
+    {
+        var replaceable = new List<LocalService>();
+        foreach (var service in instance.IsCandidate && !_settings.HasOwnCode ? stack.Serving : [])
+        {
+            if (service is { WasLive: true, Link: { } link } && !StackOverlap.KeepsData(service.Settings)
+                && await link.Process.FindWrittenAsync(_settings.Scratch ?? []) is [])
+                replaceable.Add(service);
+        }
+        return replaceable;
+    }
 
     /// <summary>In the services' network, a query needs no tunnel, and only the response waits for replication.
     /// </summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Services.Apps;
 
@@ -9,14 +10,20 @@ sealed class LocalService(StackService settings, ServiceSpecs specs)
 {
     readonly Lock _lock = new();
     volatile bool _isActive, _isStopping, _isRestartWanted;
+    ImmutableHashSet<string> _lookedUp = [];
 
     public StackService Settings { get; } = settings;
 
     public string Name => Settings.Name;
 
-    /// <summary>Names its actor and its address. It differs from that of a predecessor that runs on beside it.
-    /// </summary>
-    public string Key { get; set; } = settings.Name;
+    /// <summary>Names its actor and its address.</summary>
+    public SandboxKey Key { get; set; } = new(settings.Name);
+
+    /// <summary>The services whose addresses it has asked for, and may have cached.</summary>
+    public IReadOnlySet<string> LookedUp => _lookedUp;
+
+    /// <summary>Null until a successor has taken over. Then those that were replaced together.</summary>
+    public IReadOnlyList<LocalService>? RetiredWith { get; set; }
 
     public string Fingerprint { get; } = specs.FingerprintOf(settings);
 
@@ -53,6 +60,8 @@ sealed class LocalService(StackService settings, ServiceSpecs specs)
 
     public bool RunsAs(LocalService next)
         => !IsStopping && Link is not null && (Fingerprint, WebPort) == (next.Fingerprint, next.WebPort);
+
+    public void NoteLookup(string service) => ImmutableInterlocked.Update(ref _lookedUp, all => all.Add(service));
 
     public bool TryActivate()
     {

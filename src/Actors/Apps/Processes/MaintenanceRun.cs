@@ -16,7 +16,7 @@ sealed class MaintenanceRun(InstanceScope scope, LocalInstance instance, Running
             await ports.UnpackAsync(step);
             var spec = stack.Specs.SpecOf(stack.Specs.Resolve(step) with { IsInternal = true });
             await using var sandbox = await SandboxRun.StartAsync(
-                ports, stack.Place(spec, step.Name), port: 0, stack.PassGateAsync, changes, instance.Output, Log);
+                ports, stack.Place(spec, new(step.Name)), port: 0, stack.PassGateAsync, changes, instance.Output, Log);
             await changes.UntilAsync(() =>
             {
                 throwIfInterrupted();

@@ -13,9 +13,11 @@ namespace QuilActors.Actors.Apps;
 sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, string password)
 {
     /// <summary>A service keeps its address through restarts and deploys, since other programs cache it.</summary>
-    readonly Dictionary<string, int> _numbers = [];
-    volatile IReadOnlyList<LocalService> _services = [], _all = [];
-    volatile LocalService? _outgoing;
+    readonly Dictionary<SandboxKey, int> _numbers = [];
+    volatile IReadOnlyList<LocalService> _services = [], _all = [], _outgoing = [];
+
+    /// <summary>Those that the last change has started. Only they reach the successors of the outgoing ones.</summary>
+    volatile IReadOnlyList<LocalService> _started = [];
     volatile IOutputGate? _gate;
     volatile bool _isParked, _hasEnded;
 
@@ -28,13 +30,18 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public IReadOnlyList<LocalService> Services => _services;
 
-    /// <summary>Also the web services of earlier versions, which may still have requests.</summary>
+    /// <summary>Also the replaced ones, which may still have requests.</summary>
     public IReadOnlyList<LocalService> All => _all;
+
+    /// <summary>Those that serve on until their successors are live.</summary>
+    public IReadOnlyList<LocalService> Outgoing => _outgoing;
+
+    public IEnumerable<LocalService> Serving => _outgoing.UnionBy(_services, static service => service.Name);
 
     public IReadOnlyList<ServiceStatus> Statuses => [.. _services.Select(service => service.Status)];
 
     /// <summary>That of the web service, if it takes requests. It outlasts the instances, like the service.</summary>
-    public WebEndpoint? Endpoint => (_outgoing ?? _services.FirstOrDefault(service => service.WebPort != 0))
+    public WebEndpoint? Endpoint => (_outgoing.FirstOrDefault(IsWeb) ?? _services.FirstOrDefault(IsWeb))
         is { IsStopping: false, Endpoint: { IsOpen: true } open } ? open : null;
 
     /// <summary>For the first start of the app's own image; see <see cref="ProcessSpec.TakenFiles"/>.</summary>
@@ -51,16 +58,22 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
 
     public LocalService? Find(string name) => _services.FirstOrDefault(service => service.Name == name);
 
-    /// <summary>The earlier web service keeps the name until its successor is live.</summary>
-    public LocalService? FindServing(string name) => _outgoing is { } web && web.Name == name ? web : Find(name);
+    /// <summary>An outgoing service keeps the name until its successor is live.</summary>
+    public LocalService? FindServing(string name)
+        => _outgoing.FirstOrDefault(service => service.Name == name) ?? Find(name);
 
-    /// <summary>Lets the earlier web service finish its requests, and stop.</summary>
+    /// <summary>Lets the outgoing services finish their requests, and stop.</summary>
     public void RetireOutgoing()
     {
-        if (Interlocked.Exchange(ref _outgoing, null) is not { } web)
+        if (Interlocked.Exchange(ref _outgoing, []) is not [_, ..] retired)
             return;
-        web.Stop();
-        web.Files.Discard();
+        // The others wait for the web service only once it is stopping.
+        foreach (var service in retired.OrderByDescending(IsWeb))
+        {
+            service.RetiredWith = retired;
+            service.Stop();
+            service.Files.Discard();
+        }
         app.Changes.Notify();
     }
 
@@ -79,19 +92,20 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     }
 
     /// <summary>Gives a sandbox its private names, and an address until <see cref="Release"/>.</summary>
-    public ProcessSpec Place(ProcessSpec spec, string name) => spec with
+    /// <param name="service">Null for any other sandbox.</param>
+    public ProcessSpec Place(ProcessSpec spec, SandboxKey key, LocalService? service = null) => spec with
     {
         Volume = spec.Volume ?? (spec.Container is { IsService: true } ? new(volume, []) : null),
         PrivateNames = spec.IsInternal ? null : app.PrivateNames(),
-        Host = new(network, NumberOf(name)),
-        FindService = host => Resolve(host, spec.Networks),
+        Host = new(network, NumberOf(key)),
+        FindService = host => Resolve(host, spec.Networks, service),
         FindName = address => NameOf(address, spec.Networks),
     };
 
-    public void Release(string name)
+    public void Release(SandboxKey key)
     {
         lock (_numbers)
-            _numbers.Remove(name);
+            _numbers.Remove(key);
     }
 
     /// <inheritdoc cref="IOutputGate.WaitAsync"/>
@@ -137,20 +151,12 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
     /// <param name="restarts">Whether an unchanged service restarts too.</param>
     /// <param name="completed">Those that have run for this generation, and do not start again.</param>
     /// <param name="throwIfInterrupted">Is called while it waits.</param>
-    /// <param name="overlaps">Whether a web service without data may serve on until <see cref="RetireOutgoing"/>.
-    /// </param>
+    /// <param name="replaceable">Those that may serve on until <see cref="RetireOutgoing"/>.</param>
     public async Task ApplyAsync(
         IEnumerable<StackService> services, Func<StackService, bool> restarts, string[] completed,
-        Action throwIfInterrupted, bool overlaps = false)
+        Action throwIfInterrupted, IReadOnlyList<LocalService>? replaceable = null)
     {
-        if (_outgoing is { } unreplaced)
-        {
-            // Its successor has failed with its rollout.
-            Find(unreplaced.Name)!.Stop();
-            Find(unreplaced.Name)!.Files.Discard();
-            _services = [.. _services.Select(one => one.Name == unreplaced.Name ? unreplaced : one)];
-            _outgoing = null;
-        }
+        ReinstateOutgoing();
         var wanted = services.Select(one => new LocalService(Specs.Resolve(one), Specs)).ToList();
         foreach (var job in wanted.Where(service => completed.Contains(service.Name)))
             job.Supervision.Enter(ServiceState.Completed);
@@ -158,9 +164,16 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
             from next in wanted
             where Find(next.Name)?.RunsAs(next) == true && !restarts(next.Settings)
             select next.Settings);
-        var stopped = _services.Where(service => !kept.Contains(service.Name)).ToList();
-        var outgoing = overlaps ? stopped.Find(old => MayOverlap(old, wanted, stopped)) : null;
-        await StopAsync(stopped.FindAll(service => service != outgoing), () =>
+        var overlapping = StackOverlap.Choose(Specs.Stack,
+        [
+            .. from old in _services
+               where old.Link is not null || kept.Contains(old.Name)
+               let mayRunTwice = replaceable?.Contains(old) == true && MayOverlap(old, wanted)
+               select new RunningService(old.Name, kept.Contains(old.Name), mayRunTwice, old.LookedUp),
+        ]);
+        kept.ExceptWith(overlapping);
+        var outgoing = _services.Where(service => overlapping.Contains(service.Name)).ToList();
+        await StopAsync([.. _services.Except(outgoing).Where(service => !kept.Contains(service.Name))], () =>
         {
             throwIfInterrupted();
             return false;
@@ -170,28 +183,33 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
             Release(removed.Key);
         foreach (var next in wanted)
         {
-            next.Key = next.Name != outgoing?.Name && Find(next.Name) is { } old ? old.Key
-                : Enumerable.Range(1, _all.Count + 1).Select(count => count == 1 ? next.Name : $"{next.Name}~{count}")
+            next.Key = !overlapping.Contains(next.Name) && Find(next.Name) is { } old ? old.Key
+                : Enumerable.Range(1, _all.Count + 1).Select(copy => new SandboxKey(next.Name, copy))
                     .First(key => _all.All(other => other.Key != key));
         }
-        foreach (var old in _services.Where(service => service != outgoing))
+        foreach (var old in _services.Except(outgoing))
         {
             if (wanted.Find(next => next.Fingerprint == old.Fingerprint) is { } same)
                 same.Files = old.Files;
             else
                 old.Files.Discard();
         }
-        _outgoing = outgoing;
+        (_outgoing, _started) = (outgoing, wanted.FindAll(next => !kept.Contains(next.Name)));
         _services = wanted.ConvertAll(next => kept.Contains(next.Name) ? Find(next.Name)! : next);
-        _all = [.. _services, .. earlier[true], .. outgoing is null ? [] : (LocalService[])[outgoing]];
+        _all = [.. _services, .. earlier[true], .. outgoing];
         app.Changes.Notify();
     }
 
     /// <summary>Stops all services gracefully, dependents first.</summary>
     public Task StopAsync(Func<bool> givesUp) => StopAsync(_all, givesUp);
 
-    public bool MayStop(LocalService service) => StackOrder.MayStop(service.Settings,
-        _services.Where(one => one is { IsStopping: true, IsActive: true }).Select(one => one.Settings));
+    /// <summary>The last requests of a replaced web service may need any service that was replaced with it.</summary>
+    public bool MayStop(LocalService service)
+    {
+        var stopping = (service.RetiredWith ?? _services).Where(one => one is { IsStopping: true, IsActive: true });
+        return (service.RetiredWith is null || !stopping.Any(one => one != service && one.Endpoint?.IsDrained == false))
+            && StackOrder.MayStop(service.Settings, stopping.Select(one => one.Settings));
+    }
 
     /// <summary>The data that the running services have outside their volumes.</summary>
     public async Task<IEnumerable<WrittenFolder>> FindWrittenAsync(IReadOnlyList<string> ignored)
@@ -214,11 +232,28 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         app.Changes.Notify();
     }
 
-    bool MayOverlap(LocalService old, List<LocalService> wanted, List<LocalService> stopped)
-        => old is { WasLive: true, IsStopping: false, Endpoint.IsOpen: true }
-            && wanted.Find(next => next.Name == old.Name) is { WebPort: not 0 } successor
-            && StackOrder.MayOverlap(old.Settings, successor.Settings, Specs.Stack,
-                stopped.Where(one => one != old && one.Link is not null).Select(one => one.Name));
+    static bool IsWeb(LocalService service) => service.WebPort != 0;
+
+    static bool MayOverlap(LocalService old, List<LocalService> wanted)
+        => !old.IsStopping && (!IsWeb(old) || old.Endpoint is { IsOpen: true })
+            && wanted.Find(next => next.Name == old.Name) is { } successor && IsWeb(successor) == IsWeb(old)
+            && !StackOverlap.KeepsData(successor.Settings);
+
+    /// <summary>Their successors have failed with their rollout. Whoever has the address of one must start again.
+    /// </summary>
+    void ReinstateOutgoing()
+    {
+        var names = _outgoing.Select(service => service.Name).ToHashSet();
+        foreach (var caller in _started.Where(service => service.LookedUp.Overlaps(names)))
+            caller.Stop();
+        foreach (var successor in _services.Where(service => names.Contains(service.Name)))
+        {
+            successor.Stop();
+            successor.Files.Discard();
+        }
+        _services = [.. _services.Select(service => FindServing(service.Name)!)];
+        _outgoing = [];
+    }
 
     async Task StopAsync(IReadOnlyList<LocalService> services, Func<bool> givesUp)
     {
@@ -231,32 +266,35 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         await app.Changes.UntilAsync(() => givesUp() || !services.Any(service => service.IsActive));
     }
 
-    int NumberOf(string name)
+    int NumberOf(SandboxKey key)
     {
         lock (_numbers)
         {
-            if (_numbers.TryGetValue(name, out var known))
+            if (_numbers.TryGetValue(key, out var known))
                 return known;
             var all = Enumerable.Range(StackHost.HubNumber + 1, StackHost.NumberMax - StackHost.HubNumber);
-            return _numbers[name] = all.Except(_numbers.Values).FirstOrDefault() is > 0 and var free ? free
+            return _numbers[key] = all.Except(_numbers.Values).FirstOrDefault() is > 0 and var free ? free
                 : throw new Refusal(Refusal.OverLimit, "the stack's network has no free address; scale the app down");
         }
     }
 
-    IPAddress? Resolve(string host, IReadOnlyList<string>? from)
+    IPAddress? Resolve(string host, IReadOnlyList<string>? from, LocalService? asker)
     {
         // A service that the next version lacks keeps its name until it has stopped.
         var leaving = _services.Select(one => one.Settings).Where(one => Specs.Stack.Find(one.Name) is null);
-        return (Specs.Networks.Find(host, from) ?? ServiceRules.FindByHost(leaving, host)) is { } found
-            ? StackHost.AddressOf(NumberOf(FindServing(found.Name)?.Key ?? found.Name)) : null;
+        if ((Specs.Networks.Find(host, from) ?? ServiceRules.FindByHost(leaving, host)) is not { Name: var name })
+            return null;
+        asker?.NoteLookup(name);
+        return StackHost.AddressOf(NumberOf((_started.Contains(asker) ? Find(name) : FindServing(name))?.Key
+            ?? new(name)));
     }
 
     string? NameOf(IPAddress address, IReadOnlyList<string>? from)
     {
         lock (_numbers)
         {
-            return _numbers.FirstOrDefault(one => StackHost.AddressOf(one.Value).Equals(address)).Key is { } service
-                ? Specs.Networks.FullNameOf(service.Split('~')[0], from) : null;
+            return _numbers.FirstOrDefault(one => StackHost.AddressOf(one.Value).Equals(address)).Key is { } key
+                ? Specs.Networks.FullNameOf(key.Name, from) : null;
         }
     }
 }

@@ -90,7 +90,7 @@ sealed class ServiceRun(InstanceScope scope, RunningStack stack, LocalService se
         _rules.Enter(ServiceState.Starting);
         var ports = scope.Ports.Processes!.Value;
         await ports.UnpackAsync(_settings);
-        var spec = stack.Place(service.Spec, service.Key) with
+        var spec = stack.Place(service.Spec, service.Key, service) with
         {
             KeptFiles = service.Files,
             TakenFiles = _settings.IsApp ? stack.TakenFiles : null,

@@ -47,9 +47,9 @@ sealed class StackActor : BackoffSupervisor, IInspectable
         var stack = _app.Stack;
         var wanted = stack?.All ?? [];
         foreach (var gone in _kept.Except(wanted))
-            Release(gone.Key);
+            Release(gone.Key.ActorName);
         foreach (var added in wanted.Except(_kept))
-            Keep(added.Key, () => ServiceActor.Props(_scope, stack!, added));
+            Keep(added.Key.ActorName, () => ServiceActor.Props(_scope, stack!, added));
         _kept = wanted;
         Background.Pipe(() => _app.Changes.UntilAsync(() => !wanted.SequenceEqual(_app.Stack?.All ?? [])), Self,
             success: static _ => new ServicesChanged());

@@ -44,10 +44,11 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
                 if (Web is { WasLive: true } && await OpenEndpointAsync() is not null)
                     instance.Status = instance.Status with { IsServing = true };
             }
-            var problem = await ProbeAsync(WebLink);
+            var (target, problem) = await FindSilentAsync() is { } silent ? (silent, "nothing listens there")
+                : (_web, await ProbeAsync(WebLink));
             if (problem is not null && Elapsed >= (listenBy ??= Elapsed + StackStart.ListenMax))
             {
-                throw Failure(_web!.Service, new("NotListening", $"{_web} did not answer within "
+                throw Failure(target!.Service, new("NotListening", $"{target} did not answer within "
                     + $"{StackStart.ListenMax.TotalMinutes} minutes: {problem}; it must listen on all addresses"));
             }
             if (problem is null && !await AnswersAsync(answer))
@@ -107,6 +108,28 @@ sealed class StackWatch(LocalInstance instance, RunningStack stack, Func<Func<bo
         if (Web is { Endpoint: null, Link: { } link } web && await ProbeAsync(link) is null)
             web.Endpoint = new(link, stack.Specs.App.Version, instance.App.Changes);
         return Web?.Endpoint;
+    }
+
+    /// <summary>A declared port on which an outgoing service listens, and its successor does not yet.</summary>
+    async Task<ServicePort?> FindSilentAsync()
+    {
+        foreach (var old in stack.Outgoing.Where(static one => one.WebPort == 0))
+        {
+            var next = stack.Find(old.Name)!;
+            foreach (var port in next.Settings.Ports.Union(next.Settings.Image?.Ports ?? []))
+            {
+                if (next.Link is not null && !await ListensAsync(next, port) && await ListensAsync(old, port))
+                    return new(old.Name, port);
+            }
+        }
+        return null;
+
+        static async Task<bool> ListensAsync(LocalService service, int port)
+        {
+            await using var connection = service.Link is { } link
+                ? await link.Process.ConnectAsync(port, Background.Stopping) : null;
+            return connection is not null;
+        }
     }
 
     async Task<bool> AnswersAsync(FirstAnswer? answer)

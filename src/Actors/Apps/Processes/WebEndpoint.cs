@@ -8,13 +8,16 @@ sealed class WebEndpoint(IInstanceLink link, int version, ChangeSignal changes)
     readonly Lock _lock = new();
     TimeSpan _lastUse = changes.Now;
     volatile int _open;
-    volatile bool _isClosed;
+    volatile bool _isClosed, _isDrained;
 
     public IInstanceLink Link => link;
 
     public int OpenRequests => _open;
 
     public bool IsOpen => !_isClosed && !link.Process.Exited.IsCompleted;
+
+    /// <summary>Whether its last requests have ended, or have had their time.</summary>
+    public bool IsDrained => _isDrained;
 
     public TimeSpan IdleTime
     {
@@ -51,6 +54,8 @@ sealed class WebEndpoint(IInstanceLink link, int version, ChangeSignal changes)
             _isClosed = true;
         await changes.UntilAsync(() => _open == 0 || isUrgent(), ProcessRules.DrainMax - ProcessRules.ShortDrainMax);
         await changes.UntilAsync(() => _open == 0, ProcessRules.ShortDrainMax);
+        _isDrained = true;
+        changes.Notify();
     }
 
     void Leave()

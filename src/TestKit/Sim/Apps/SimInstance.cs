@@ -119,7 +119,8 @@ sealed class SimInstance(SimNode node, ActorSystem system, ProcessSpec spec, Fun
         return default;
     }
 
-    public Task<Stream?> ConnectAsync(int port, CancellationToken cancel) => Task.FromResult<Stream?>(null);
+    public Task<Stream?> ConnectAsync(int port, CancellationToken cancel)
+        => Task.FromResult(_handler is null || !IsRunning ? null : Stream.Null);
 
     public Task<Stream?> AcceptAsync(int port, CancellationToken cancel) => Task.FromResult<Stream?>(null);
 

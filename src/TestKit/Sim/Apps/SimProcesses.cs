@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
@@ -67,11 +68,7 @@ sealed class SimProcesses
     public async Task<string> CallAsync(SimInstance from, string host, string request)
     {
         if (from.Spec.FindService(host) is { } address)
-        {
-            var service = Running.LastOrDefault(one => one.Spec.Host?.Network == from.Spec.Host!.Network
-                && StackHost.AddressOf(one.Spec.Host.Number).Equals(address));
-            return await (service ?? throw new IOException("connection refused")).HandleAsync(request);
-        }
+            return await CallAsync(from, address, request);
         if (from.Spec.PrivateNames is not { } names || names.PortsOf(host) is not [var port, ..])
             throw new IOException($"the name {host} was not found");
         var response = await RouteAsync(from.Node, request, directory =>
@@ -81,6 +78,12 @@ sealed class SimProcesses
         });
         return response.IsOk ? response.Text : throw new IOException(response.Text);
     }
+
+    /// <summary>The same to an address in the network of its stack.</summary>
+    public Task<string> CallAsync(SimInstance from, IPAddress address, string request)
+        => (Running.LastOrDefault(one => one.Spec.Host?.Network == from.Spec.Host!.Network
+            && StackHost.AddressOf(one.Spec.Host.Number).Equals(address))
+                ?? throw new IOException("connection refused")).HandleAsync(request);
 
     /// <returns>Null if the request did not reach the app.</returns>
     public static async Task<SimResponse?> ServeAsync(IInstanceUse use, string request)

@@ -33,14 +33,6 @@ static class StackOrder
             => service.DependsOn.Any(need => need.Restarts && !kept.ContainsKey(need.Service));
     }
 
-    /// <summary>Whether a service can run on beside its successor. That gets another address, which a dependent
-    /// service could miss.</summary>
-    /// <param name="stopped">The other running services that the deploy stops.</param>
-    public static bool MayOverlap(StackService old, StackService next, AppStack stack, IEnumerable<string> stopped)
-        => !ServiceRules.MountsOf(old).Concat(ServiceRules.MountsOf(next)).Any(mount => mount.Source is not null)
-            && !stack.Services.Any(other => other.DependsOn.Any(need => need.Service == next.Name))
-            && !DependenciesOf(next, stack).Select(one => one.Name).Intersect(stopped).Any();
-
     /// <summary>The services that this one depends on, directly or through others.</summary>
     public static List<StackService> DependenciesOf(StackService service, AppStack stack)
     {
