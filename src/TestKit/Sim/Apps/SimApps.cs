@@ -63,6 +63,8 @@ sealed class SimApps
             Functions = Functions is null ? null : new(Functions),
             Databases = DatabasesOf(context),
             Processes = new(Processes.PortsOf(context, os)),
+            ServeHostTunnelAsync = (host, _, stream, cancel) => SimHostProxy.ServeTunnelAsync(
+                stream, (use, request) => Processes.RelayAsync(context.Node, use, request, host), cancel),
         };
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Hosts;
 using QuilActors.Actors.Ports;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -23,6 +24,8 @@ sealed record SimResponse(int Status, string Text)
 /// the production code.</summary>
 sealed class SimProcesses
 {
+    public const string NoSuchLink = "this host runs no app with that link";
+
     static readonly TimeSpan Hop = TimeSpan.FromMilliseconds(1), UnpackTime = TimeSpan.FromMilliseconds(100);
 
     readonly Dictionary<SimNode, Machine> _machines = [];
@@ -45,6 +48,9 @@ sealed class SimProcesses
     /// <summary>A planted bug: output does not wait for replication.</summary>
     public bool IgnoresGates { get; set; }
 
+    /// <summary>A planted bug: a host may open tunnels in the name of any app.</summary>
+    public bool TrustsHosts { get; set; }
+
     /// <summary>The content of archives, by hash. Any other is empty.</summary>
     public Dictionary<string, byte[]> Archives { get; } = [];
 
@@ -63,7 +69,7 @@ sealed class SimProcesses
             directory.Find(name) ?? throw new Refusal(Refusal.Unavailable, "the node does not know the app"), null),
             affinity);
 
-    /// <summary>A request of a process on a member to a service or a link, by the name that the process uses.</summary>
+    /// <summary>A request of a process to a service or a link, by the name that the process uses.</summary>
     /// <exception cref="IOException">It has failed, and may have had an effect.</exception>
     public async Task<string> CallAsync(SimInstance from, string host, string request)
     {
@@ -71,15 +77,23 @@ sealed class SimProcesses
             return await CallAsync(from, address, request);
         if (from.Spec.PrivateNames is not { } names || names.PortsOf(host) is not [var port, ..])
             throw new IOException($"the name {host} was not found");
-        var response = await RouteAsync(from.Node, request, directory =>
-        {
-            var (app, target) = LinkRules.Resolve(new(names.App, names.Serial, host, port), directory.Find);
-            return (app, target.Service == AppProcess.WebType ? null : target.Service);
-        });
+        var use = new LinkUse(names.App, names.Serial, host, port);
+        var response = await (from.Node.View is HostRuntime runtime ? SimHostProxy.TunnelAsync(runtime, use, request)
+            : RelayAsync(from.Node, use, request));
         return response.IsOk ? response.Text : throw new IOException(response.Text);
     }
 
-    /// <summary>The same to an address in the network of its stack.</summary>
+    /// <summary>A member's part of such a request, for a host or for a sandbox of its own.</summary>
+    public Task<SimResponse> RelayAsync(SimNode member, LinkUse use, string request, HostRow? host = null)
+        => RouteAsync(member, request, directory =>
+        {
+            if (host is not null && !TrustsHosts && !LinkRules.MayOpen(host, directory.Find(use.App), use))
+                throw new Refusal(Refusal.Denied, NoSuchLink);
+            var (app, target) = LinkRules.Resolve(use, directory.Find);
+            return (app, target.Service == AppProcess.WebType ? null : target.Service);
+        });
+
+    /// <summary>A request of a process to an address in the network of its stack.</summary>
     public Task<string> CallAsync(SimInstance from, IPAddress address, string request)
         => (Running.LastOrDefault(one => one.Spec.Host?.Network == from.Spec.Host!.Network
             && StackHost.AddressOf(one.Spec.Host.Number).Equals(address))
@@ -134,7 +148,7 @@ sealed class SimProcesses
         Machine from, Bytes32 member, DeployedApp app, string? service, string request, int? instance)
     {
         if (HostKeys.Contains(member))
-            return await from.Hosts.ForwardAsync(member, app.Name, request);
+            return await from.Hosts.ForwardAsync(member, app.Name, service, request);
         await Asking.Delay(from.System, Hop);
         var to = _machines.Values.FirstOrDefault(one => one.Key == member);
         if (to is not { Node: { IsUp: true, Process: { } life } } || from.IsCutOff(to))

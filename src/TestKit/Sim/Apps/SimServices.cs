@@ -12,10 +12,8 @@ static class SimServices
     };
 
     /// <summary>The app's own code with the add-on <c>postgres</c>.</summary>
-    public static AppProcess WithPostgres(AppProcess code, string program) => code with
-    {
-        Stack = new([AddOns.Named("postgres") with { Image = Of("", program).Image, Health = null }]),
-    };
+    public static AppProcess WithPostgres(AppProcess code, string program, int major = SimPostgres.FirstMajor)
+        => code with { Stack = new([SimPostgres.Service(program, major)]) };
 
     public static AppProcess Stack(StackService web, params StackService[] others)
         => new() { Stack = new([web, .. others]) { Web = new(web.Name, AppProcess.DefaultPort) } };

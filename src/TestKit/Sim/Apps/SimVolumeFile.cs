@@ -15,6 +15,7 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
     public const string Password = "generated";
 
     const int ChunkPages = 48;
+    const string PasswordPrefix = "secret:";
 
     static readonly TimeSpan ChunkTime = TimeSpan.FromMilliseconds(1), SlowChunkTime = TimeSpan.FromMilliseconds(400);
 
@@ -36,6 +37,10 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
     public string Folder => "";
 
     public long WalBytes => 0;
+
+    string StoredPassword => folder.Content.Records.Split(' ')
+        .LastOrDefault(static one => one.StartsWith(PasswordPrefix, StringComparison.Ordinal))
+        ?[PasswordPrefix.Length..] ?? Password;
 
     public Task<VolumeCheckpoint?> ResumeAsync()
     {
@@ -87,9 +92,15 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
         all.DuringSnapshot?.Invoke(node);
     });
 
-    /// <summary>The content is the only file.</summary>
+    /// <summary>The content is the only file, and a new password is one of its records.</summary>
     public async Task WriteFileAsync(string path, Stream? content)
     {
+        if (path == ServiceSpecs.PasswordFile)
+        {
+            using var text = new StreamReader(content!, leaveOpen: true);
+            Content.Append(PasswordPrefix + await text.ReadToEndAsync());
+            return;
+        }
         Content.Resize(0);
         var page = new byte[SimPages.PageSize];
         while (content is not null && await content.ReadAsync(page) > 0)
@@ -104,12 +115,12 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
 
     /// <summary>Every volume already has the password of a stack.</summary>
     public Task<long> SizeOfAsync(string path) => path == ServiceSpecs.PasswordFile
-        ? Task.FromResult<long>(Password.Length) : throw new NotSupportedException();
+        ? Task.FromResult<long>(StoredPassword.Length) : throw new NotSupportedException();
 
     public async Task<bool> TryReadFileAsync(string path, Stream content)
     {
         await SizeOfAsync(path);
-        await content.WriteAsync(Encoding.UTF8.GetBytes(Password));
+        await content.WriteAsync(Encoding.UTF8.GetBytes(StoredPassword));
         return true;
     }
 

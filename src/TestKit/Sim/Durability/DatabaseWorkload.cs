@@ -1,6 +1,7 @@
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -13,7 +14,7 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// shorter than one that came before its request.</summary>
 sealed class DatabaseWorkload
 {
-    public const string App = "journal";
+    public const string App = "journal", Reports = "reports";
 
     public const string NoLostWrite = "database-writes-survive", NoStaleRead = "database-reads-are-current",
         AtomicMigration = "migrations-commit-with-their-version";
@@ -26,7 +27,8 @@ sealed class DatabaseWorkload
 
     public const string LinkWritten = "link-written", Tunnelled = "link-tunnelled";
 
-    const string Reports = "reports";
+    public const string OwnData = "postgres-starts-on-its-own-data", Upgraded = "postgres-upgraded",
+        PasswordChanged = "postgres-password-changed", Undeleted = "data-undeleted";
 
     const string Migration = "MIGRATION", Flaw = "FLAW";
 
@@ -35,7 +37,7 @@ sealed class DatabaseWorkload
     readonly SimRandom _random;
     string[] _longest = [];
     SimNode? _primary;
-    bool _usesStack, _usesLinks;
+    bool _usesStack, _usesLinks, _isRemoving;
 
     public DatabaseWorkload(Cluster cluster, SimApps apps)
     {
@@ -58,13 +60,53 @@ sealed class DatabaseWorkload
     /// <summary>Where the next version runs; null for the pool that the app has.</summary>
     public string? Pool { get; set; }
 
+    /// <summary>That of the process that has the data.</summary>
+    public string PrimaryCommand => $"{App} {(_usesLinks ? "data" : "web")}";
+
     World World => _cluster.World;
 
     public void AddRequests(WorkloadSettings settings) => _cluster.AddClients(
         settings, random => RequestAsync(_cluster.Pick(random), random.Chance(0.6) ? _cluster.NewName("w") : ""));
 
-    public void AddDeploys(WorkloadSettings settings) => _cluster.AddClients(settings, random
-        => DeployAsync(_cluster.Pick(random), random.Pick(["", "", AppProcess.ReleaseType, AppProcess.WebType])));
+    /// <summary>None creates the app anew, and none overtakes an upgrade with the image from before it.</summary>
+    public void AddDeploys(WorkloadSettings settings) => _cluster.AddClients(settings, async random =>
+    {
+        var (node, flaw) = (_cluster.Pick(random), random.Pick(["", "", AppProcess.ReleaseType, AppProcess.WebType]));
+        if (await FindAsync(node) is { } live)
+            await DeployAsync(node, flaw, live);
+    });
+
+    /// <summary>Removes the app with its data, brings the data back, and deploys the app on it.</summary>
+    public void AddRemovals(WorkloadSettings settings) => _cluster.AddClients(settings, async random =>
+    {
+        if (_isRemoving)
+            return;
+        _isRemoving = true;
+        _cluster.Note($"remove {App}, and bring it back");
+        await RepeatAsync(random, AppCalls.Remove(App, withData: true), AppRows.NoSuchApp);
+        await RepeatAsync(random, DatabaseToolCalls.Undelete(App, null), DatabaseRows.NoSuchDatabase);
+        while (!await DeployAsync(_cluster.Pick(random), ""))
+            await _cluster.SleepAsync(1);
+        World.Hit(Undeleted);
+        _isRemoving = false;
+    });
+
+    /// <summary>Upgrades the add-on of <see cref="AddLinkedRequests"/>, and changes its password.</summary>
+    public void AddMaintenance(WorkloadSettings settings)
+    {
+        SimPostgres.AddScripts(_apps);
+        _cluster.AddClients(settings, async random =>
+        {
+            var (node, upgrades) = (_cluster.Pick(random), random.Chance(0.5));
+            if (await FindAsync(node) is not { } live
+                || await _cluster.CallAsync(node, FileCleanup.BeginUpload()) is not { IsRefusal: false } lease)
+                return;
+            var change = !upgrades ? AppCalls.ChangePostgresPassword(App) : AppCalls.UpgradePostgres(App, null,
+                SimPostgres.Service(PrimaryCommand, MajorOf(live) + 1), AppCalls.Read<UploadLease>(lease).Id);
+            if (await ProcessWorkload.RollOutAsync(_cluster, node, change) is { Error: null })
+                World.Hit(upgrades ? Upgraded : PasswordChanged);
+        });
+    }
 
     /// <summary>Makes the app a stack, whose failed migrations are kept.</summary>
     public void AddServiceCrashes(WorkloadSettings settings)
@@ -88,7 +130,11 @@ sealed class DatabaseWorkload
     {
         _usesLinks = true;
         var programs = _apps.Processes.Programs;
-        programs[$"{App} data"] = process => process.ServeAsync(record => Handle(process, record));
+        programs[$"{App} data"] = process =>
+        {
+            _cluster.Check(OwnData, App, SimPostgres.FindMismatch(_apps, process));
+            return process.ServeAsync(record => Handle(process, record));
+        };
         programs[$"{App} web"] = process => RelayAsync(process, "postgres");
         programs[Reports] = process => RelayAsync(process, $"postgres.{App}{AppLink.Domain}");
         programs[$"{App} release"] = async process =>
@@ -97,7 +143,7 @@ sealed class DatabaseWorkload
             return process.Spec.Environment[Flaw] == AppProcess.ReleaseType ? 1 : 0;
         };
         _cluster.SetUp(Reports, async node => await ProcessWorkload.RollOutAsync(_cluster, node,
-                AppCalls.Deploy(new() { Name = Reports, Process = new() { Web = Reports } })) is { Error: null }
+                Deploy(new() { Name = Reports, Process = new() { Web = Reports } })) is { Error: null }
             && !(await _cluster.CallAsync(node, ProcessCalls.Link(Reports, new(App, "postgres")))).IsRefusal);
         _cluster.AddClients(settings, async random =>
         {
@@ -105,6 +151,23 @@ sealed class DatabaseWorkload
                 World.Hit(LinkWritten);
         });
         _cluster.Audits.Add(() => RequestAsync(_cluster.Nodes[0], _cluster.NewName("w"), Reports));
+    }
+
+    static int MajorOf(DeployedApp? app)
+        => app is null ? SimPostgres.FirstMajor : PostgresServer.Require(app.Manifest, null).Major;
+
+    Call Deploy(AppManifest manifest, DeployedApp? live = null)
+        => AppCalls.Deploy(manifest, options: new() { Pool = Pool, ExpectedRevision = live?.Revision });
+
+    async Task<DeployedApp?> FindAsync(SimNode node)
+        => await _cluster.CallAsync(node, AppCalls.Get(App)) is { IsRefusal: false } found
+            ? AppCalls.ReadApp(found) : null;
+
+    /// <summary>Until it succeeds, or has the code that shows that an earlier attempt has.</summary>
+    async Task RepeatAsync(SimRandom random, Call call, string done)
+    {
+        while (await _cluster.CallAsync(_cluster.Pick(random), call) is { IsRefusal: true } no && no.Code != done)
+            await _cluster.SleepAsync(1);
     }
 
     async Task<int> RelayAsync(SimInstance process, string host)
@@ -140,12 +203,12 @@ sealed class DatabaseWorkload
     }
 
     /// <summary>The flaw is the process type that fails, if any.</summary>
-    async Task<bool> DeployAsync(SimNode node, string flaw)
+    async Task<bool> DeployAsync(SimNode node, string flaw, DeployedApp? live = null)
     {
-        var manifest = _usesLinks ? LinkedManifest(flaw) : _usesStack ? StackManifest(flaw) : Manifest(flaw);
+        var manifest = _usesLinks ? LinkedManifest(flaw, MajorOf(live))
+            : _usesStack ? StackManifest(flaw) : Manifest(flaw);
         var writer = Running(_usesLinks ? "data" : "writer");
-        var deploy = AppCalls.Deploy(manifest, options: Pool is null ? null : new() { Pool = Pool });
-        var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, deploy);
+        var outcome = await ProcessWorkload.RollOutAsync(_cluster, node, Deploy(manifest, live));
         if (outcome is { Error: null } && writer is { IsRunning: true })
             World.Hit(ServiceKept);
         if (outcome is not null)
@@ -168,13 +231,13 @@ sealed class DatabaseWorkload
     }
 
     /// <summary>Some versions restart the add-on, since its outbound list is that of the app.</summary>
-    AppManifest LinkedManifest(string flaw) => new()
+    AppManifest LinkedManifest(string flaw, int major) => new()
     {
         Name = App,
         Vars = Variables(_cluster.NewName("m"), flaw),
         Outbound = _random.Chance(0.15) ? ["*"] : [],
         Process = SimServices.WithPostgres(
-            new() { Web = $"{App} web", Release = $"{App} release", Instances = 2 }, $"{App} data"),
+            new() { Web = $"{App} web", Release = $"{App} release", Instances = 2 }, PrimaryCommand, major),
     };
 
     /// <summary>Most versions change only the migration.</summary>

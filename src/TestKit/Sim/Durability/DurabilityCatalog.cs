@@ -53,6 +53,10 @@ static class DurabilityCatalog
             (run, settings) => new VolumeFaults(Cluster.Of(run), Code(run)).Add(Databases(run), settings)),
         ("service-crashes", (run, settings) => Databases(run).AddServiceCrashes(settings)),
         ("linked-requests", (run, settings) => Databases(run).AddLinkedRequests(settings)),
+        ("postgres-maintenance", (run, settings) => Databases(run).AddMaintenance(settings)),
+        ("app-removals", (run, settings) => Databases(run).AddRemovals(settings)),
+        (ForgedTunnels.Kind,
+            (run, settings) => new ForgedTunnels(Cluster.Of(run), Hosts(run), Code(run).Processes).Add(settings)),
         (BuildWorkload.Kind, (run, settings) => Builds(run).Add(settings)),
         (SettingsWorkload.Kind, (run, settings) => SharedSettings(run).Add(settings)),
         ("crashes", Incident(incidents => incidents.CrashAsync())),
@@ -99,6 +103,7 @@ static class DurabilityCatalog
         AccountIncidents.Restorable, StaleCopy.Stops, MarketJobs.Holds,
         ProcessWorkload.ReleaseOnce, ProcessWorkload.NoFailedBuild, ProcessWorkload.NoFailedRequest,
         DatabaseWorkload.NoLostWrite, DatabaseWorkload.NoStaleRead, DatabaseWorkload.AtomicMigration,
+        DatabaseWorkload.OwnData, ForgedTunnels.OnlyLinks,
         BuildWorkload.RunOnce, BuildWorkload.Stop, BuildWorkload.EndTruly, SettingsWorkload.OneAtATime,
     ];
 
@@ -118,7 +123,8 @@ static class DurabilityCatalog
         DatabaseWorkload.SegmentStored, DatabaseWorkload.SnapshotStored,
         VolumeFaults.Lagged, VolumeFaults.Filled, VolumeFaults.Killed, VolumeFaults.Interrupted, VolumeFaults.Returned,
         DatabaseWorkload.ServiceCrashed, DatabaseWorkload.ServiceKept, DatabaseWorkload.LinkWritten,
-        DatabaseWorkload.Tunnelled,
+        DatabaseWorkload.Tunnelled, DatabaseWorkload.Upgraded, DatabaseWorkload.PasswordChanged,
+        DatabaseWorkload.Undeleted, ForgedTunnels.Refused,
         BuildWorkload.Deployed, BuildWorkload.Repeated, BuildWorkload.Postponed, BuildWorkload.Killed,
         BuildWorkload.TimedOut, SettingsWorkload.Restarted, SettingsWorkload.Unwritable,
         GraphWorkloads.Transferred, GraphWorkloads.Booked, GraphWorkloads.Refused, GraphClient.Retried,
@@ -223,9 +229,8 @@ static class DurabilityCatalog
     static Action<ScenarioRun, WorkloadSettings> HolderFault(Func<HolderFaults, Task> fault) => (run, settings)
         => run.Part(_ => new HolderFaults(Cluster.Of(run), StorageOperator.Of(run))).Add(settings, fault);
 
-    static Action<ScenarioRun, WorkloadSettings> HostFault(Func<HostFaults, Task> fault) => (run, settings) => run.Part(
-        _ => new HostFaults(Cluster.Of(run), new(Cluster.Of(run), run.Part<HouseNetwork>(), Code(run)), Databases(run)))
-        .Add(settings, fault);
+    static Action<ScenarioRun, WorkloadSettings> HostFault(Func<HostFaults, Task> fault) => (run, settings)
+        => run.Part(_ => new HostFaults(Cluster.Of(run), Hosts(run), Databases(run))).Add(settings, fault);
 
     static Action<ScenarioRun, WorkloadSettings> AccountIncident(Func<ScenarioRun, Task> incident)
         => (run, settings) => IncidentsOf(run).Add(settings, _ => incident(run));
@@ -245,6 +250,9 @@ static class DurabilityCatalog
     static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
 
     static SimApps Code(ScenarioRun run) => run.Part(_ => new SimApps());
+
+    static SimHosts Hosts(ScenarioRun run)
+        => run.Part(_ => new SimHosts(Cluster.Of(run), run.Part<HouseNetwork>(), Code(run)));
 
     static AppDeployments Apps(ScenarioRun run) => run.Part(_ => new AppDeployments(Cluster.Of(run), Code(run)));
 

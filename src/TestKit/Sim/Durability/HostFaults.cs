@@ -49,7 +49,7 @@ sealed class HostFaults
     World World => _cluster.World;
 
     /// <summary>Mostly the primary.</summary>
-    SimHost Victim => _random.Chance(0.75) && _hosts.PrimaryOf($"{DatabaseWorkload.App} web") is { } primary ? primary
+    SimHost Victim => _random.Chance(0.75) && _hosts.PrimaryOf(_workload.PrimaryCommand) is { } primary ? primary
         : _random.Pick(_hosts.All);
 
     public void Add(WorkloadSettings settings, Func<HostFaults, Task> fault) => _schedule.Add(settings, fault);

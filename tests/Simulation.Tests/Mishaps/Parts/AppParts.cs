@@ -1,6 +1,7 @@
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Files;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Apps;
@@ -12,6 +13,12 @@ abstract class AppPart(string name, Cluster cluster) : Part(name, cluster)
 {
     /// <summary>Makes a new version live.</summary>
     public abstract Task DeployAsync(SimNode node);
+
+    protected async Task RollOutAsync(SimNode node, Call change)
+    {
+        if (Expect<RolloutProgress>(await ProcessWorkload.RollOutAsync(Cluster, node, change)).Error is { } error)
+            throw Failure(error);
+    }
 }
 
 /// <summary>Each record is a stateful actor of a deployed app, which has counted to one.</summary>
@@ -64,12 +71,8 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
         await DeployAsync(node);
     }
 
-    public override async Task DeployAsync(SimNode node)
-    {
-        var deploy = AppCalls.Deploy(new() { Name = App, Process = settings }, options: new() { Pool = Pool });
-        if (Expect<RolloutProgress>(await ProcessWorkload.RollOutAsync(Cluster, node, deploy)).Error is { } error)
-            throw Failure(error);
-    }
+    public override Task DeployAsync(SimNode node) => RollOutAsync(
+        node, AppCalls.Deploy(new() { Name = App, Process = settings }, options: new() { Pool = Pool }));
 
     public override Task WriteAsync(SimNode node, string record) => RequestAsync(node, record);
 
@@ -86,6 +89,8 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
     {
         if (process.Spec is { Volume: null, DataFolder: null })
             return process.ServeAsync(record => apps.Processes.CallAsync(process, "postgres", record));
+        if (settings.Web is not null && settings.Stack is not null && SimPostgres.FindMismatch(apps, process) is { } no)
+            throw new IOException(no);
         Primary = process.Node;
         var file = apps.DatabaseOf(process);
         return process.ServeAsync(record =>
@@ -100,14 +105,15 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
 }
 
 /// <summary>An app without data, which keeps its records in another one through a link. Both are deployed at
-/// the first write, since a network may begin below the level of links.</summary>
-sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
+/// the first write, since a network may begin below the level of links. The other's data is first
+/// undeleted, upgraded and given a new password, and its server starts only on data that fits it.</summary>
+sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links and maintained databases", cluster)
 {
     const string App = "reports", Service = "postgres";
 
     readonly ProcessPart _data = new("linked data", cluster, apps, SimServices.WithPostgres(
         new() { Web = "orders" }, "orders"));
-    bool _isLinked;
+    int _stepsDone;
 
     public override int Level => ChainLevel.Defaults;
 
@@ -115,9 +121,15 @@ sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
 
     public override async Task WriteAsync(SimNode node, string record)
     {
-        if (!_isLinked)
-            await LinkAsync(node);
-        _isLinked = true;
+        Func<SimNode, Task>[] steps =
+        [
+            _data.SetUpAsync, via => _data.WriteAsync(via, ""),
+            via => DeleteByAsync(via, AppCalls.Remove(_data.App, withData: true)),
+            via => CallAsync(via, DatabaseToolCalls.Undelete(_data.App, null)), _data.DeployAsync, UpgradeAsync,
+            via => RollOutAsync(via, AppCalls.ChangePostgresPassword(_data.App)), LinkAsync,
+        ];
+        for (; _stepsDone < steps.Length; _stepsDone++)
+            await steps[_stepsDone](node);
         await Client.WriteAsync(node, record);
     }
 
@@ -126,11 +138,18 @@ sealed class LinkPart(Cluster cluster, SimApps apps) : AppPart("links", cluster)
 
     ProcessPart Client => new(Name, Cluster, apps, new() { Web = App });
 
+    async Task UpgradeAsync(SimNode node)
+    {
+        SimPostgres.AddScripts(apps);
+        var lease = AppCalls.Read<UploadLease>(await Cluster.CallAsync(node, FileCleanup.BeginUpload()));
+        var image = SimPostgres.Service(_data.App, SimPostgres.FirstMajor + 1);
+        await RollOutAsync(node, AppCalls.UpgradePostgres(_data.App, null, image, lease.Id));
+    }
+
     async Task LinkAsync(SimNode node)
     {
         apps.Processes.Programs[App] = process => process.ServeAsync(
             record => apps.Processes.CallAsync(process, $"{Service}.{_data.App}{AppLink.Domain}", record));
-        await _data.SetUpAsync(node);
         await DeployAsync(node);
         await CallAsync(node, ProcessCalls.Link(App, new(_data.App, Service)));
     }

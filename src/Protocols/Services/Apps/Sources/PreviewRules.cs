@@ -67,7 +67,8 @@ static class PreviewRules
 
     /// <summary>The entries of an app's list that the builds of its previews get.</summary>
     public static Dictionary<string, ListedVariable> SharedOf(VariableList list, PreviewSettings settings)
-        => list.OfAdministrators().IntersectBy(settings.Shared.Except(settings.Variables.Keys), one => one.Key).ToDictionary();
+        => list.OfAdministrators()
+            .IntersectBy(settings.Shared.Except(settings.Variables.Keys), one => one.Key).ToDictionary();
 
     /// <summary>The source with which a preview is built.</summary>
     public static AppSource SourceOf(AppSource preview, AppSource parent, AppManifest live)

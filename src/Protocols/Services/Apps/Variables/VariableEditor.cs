@@ -87,12 +87,12 @@ sealed class VariableEditor(TableTransaction tx, string name)
 
     ListedVariable EntryOf(string variable, VariableSetting setting)
     {
-        var old = OfAdministrators.GetValueOrDefault(variable);
-        var value = setting.Value ?? PresentValueOf(variable, Present.GetValueOrDefault(variable));
+        var (old, present) = (OfAdministrators.GetValueOrDefault(variable), Present.GetValueOrDefault(variable));
+        var value = setting.Value ?? PresentValueOf(variable, present);
         var isForBuilds = setting.ForBuilds ?? old?.IsForBuilds
             ?? (setting.Value is null && BuildOnly.ContainsKey(variable));
         var isSame = old?.Value == value && old.IsForBuilds == isForBuilds;
-        var isPlain = setting.IsPlain ?? (setting.Value is null && Present.GetValueOrDefault(variable)?.IsPlain == true);
+        var isPlain = setting.IsPlain ?? (setting.Value is null && present?.IsPlain == true);
         if (setting is { IsPlain: true, Value: null })
             throw new Refusal(Refusal.Invalid, $"a stored secret is never shown, so give the value of {variable}");
         if (isPlain)
