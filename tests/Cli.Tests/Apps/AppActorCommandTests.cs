@@ -48,6 +48,10 @@ public sealed class AppActorCommandTests(RunningNetwork network)
         Assert.Equal(ExitCode.Conflict, await ExitAsync("import", file));
         Assert.Equal(ExitCode.Ok, await ExitAsync("import", file, "--replace"));
         Assert.Equal("thé,rye", await app.PostAsync("/", "rye"));
+        await app.CommandAsync("rm", "--with-data");
+        await app.CommandAsync("undelete");
+        await network.MustAsync("app", "deploy", app.Folder, "--adopt-data");
+        Assert.Equal("thé,rye,oat", await app.PostAsync("/", "oat"));
         await File.WriteAllTextAsync(file, """{"class":"Cart","id":"bob","state":{"cut":"\ud83d"}}""");
         Assert.Equal(ExitCode.Ok, await ExitAsync("import", file));
         Assert.Contains("\\ud83d", await network.MustAsync("app", "actor", "show", Name, "Cart", "bob", "-o", "json"));

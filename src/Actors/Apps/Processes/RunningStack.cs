@@ -168,8 +168,10 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         [
             .. from old in _services
                where old.Link is not null || kept.Contains(old.Name)
+               let isKept = kept.Contains(old.Name)
                let mayRunTwice = replaceable?.Contains(old) == true && MayOverlap(old, wanted)
-               select new RunningService(old.Name, kept.Contains(old.Name), mayRunTwice, old.LookedUp),
+                   && (isKept || !RestartsInPlace(old, wanted))
+               select new RunningService(old.Name, isKept, mayRunTwice, old.LookedUp),
         ]);
         kept.ExceptWith(overlapping);
         var outgoing = _services.Where(service => overlapping.Contains(service.Name)).ToList();
@@ -238,6 +240,12 @@ sealed class RunningStack(LocalApp app, IVolumeFile volume, string network, stri
         => !old.IsStopping && (!IsWeb(old) || old.Endpoint is { IsOpen: true })
             && wanted.Find(next => next.Name == old.Name) is { } successor && IsWeb(successor) == IsWeb(old)
             && !StackOverlap.KeepsData(successor.Settings);
+
+    /// <summary>An unchanged service that nobody calls gains nothing from an overlap, and would lose its caches.
+    /// </summary>
+    bool RestartsInPlace(LocalService old, List<LocalService> wanted) => !IsWeb(old)
+        && wanted.Exists(next => next.Fingerprint == old.Fingerprint)
+        && !_services.Any(caller => caller != old && caller.LookedUp.Contains(old.Name));
 
     /// <summary>Their successors have failed with their rollout. Whoever has the address of one must start again.
     /// </summary>

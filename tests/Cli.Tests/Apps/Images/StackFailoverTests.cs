@@ -19,15 +19,9 @@ public sealed class StackFailoverTests(RunningNetwork network)
             printf 'Content-Type: text/plain\r\n\r\n%s ' "$(stat -c %u /data/list):$(cat /data/list)"
             [ -z "$NEXT" ] || wget -qO- "http://$NEXT/cgi-bin/add?$QUERY_STRING"
             """);
-        await Tool.RunAsync("sh", "-ec", $"""
-            cd {app.Folder}/root; mkdir bin data; chown 70 data; chmod +x cgi-bin/add; box=$(command -v busybox)
-            cp --parents $box $(ldd $box | grep -o '/[^ ]*') .
-            for name in sh cat stat wget httpd; do ln -s $box bin/$name; done
-            tar cf ../layer.tar .
-            """);
         await using (var registry = new FakeRegistry())
         {
-            registry.Push(await File.ReadAllBytesAsync($"{app.Folder}/layer.tar"));
+            registry.Push(await PackAsync(app));
             await registry.StartAsync();
             await app.Write("compose.yaml", ComposeFile($"{registry.Host}/box")).DeployAsync();
         }
@@ -42,6 +36,56 @@ public sealed class StackFailoverTests(RunningNetwork network)
             await Eventually.ReadAsync(() => app.WebNodesAsync(other), nodes => nodes is [var next] && next != primary);
             Assert.Equal("0:ab 70:ab ", await app.GetAsync("/cgi-bin/add?b", other));
         });
+    }
+
+    [ProcessFact(FilesApp.Needs, "busybox", "ip", "test $(id -u) = 0")]
+    public async Task A_service_behind_a_proxy_that_caches_its_address_changes_without_a_failed_request()
+    {
+        await using var app = new TestApp(network, "stack-proxy").Configure("").Write("root/cgi-bin/add", """
+            #!/bin/sh
+            printf 'Content-Type: text/plain\r\n\r\n'
+            if [ -n "$API" ]; then wget -qO- "http://$API/cgi-bin/add"; else printf %s "$EDITION"; fi
+            """);
+        await using var registry = new FakeRegistry();
+        registry.Push(await PackAsync(app));
+        await registry.StartAsync();
+        await DeployAsync("old");
+        await Eventually.ReadAsync(() => app.GetAsync("/cgi-bin/add"), static answer => answer == "old");
+
+        var answers = new List<string>();
+        var deploy = DeployAsync("new");
+        while (!deploy.IsCompleted)
+            answers.Add(await app.GetAsync("/cgi-bin/add"));
+        await deploy;
+        answers.Add(await app.GetAsync("/cgi-bin/add"));
+
+        Assert.Equal(["old", "new"], answers.Distinct());
+
+        Task<int> DeployAsync(string edition) => app.Write("compose.yaml", $$"""
+            x-box: &box { image: "{{registry.Host}}/box", init: true }
+            services:
+              proxy:
+                <<: *box
+                ports: ["8080:80"]
+                command: [sh, -c, "API=$$(nslookup -type=a api | grep -o '172[0-9.]*') exec httpd -f -h /"]
+              api:
+                <<: *box
+                expose: [80]
+                environment: { EDITION: {{edition}} }
+                command: [sh, -c, "sleep 4; exec httpd -f -h /"]
+            """).DeployAsync();
+    }
+
+    /// <summary>The layer of an image with BusyBox and the app's folder <c>root</c>.</summary>
+    static async Task<byte[]> PackAsync(TestApp app)
+    {
+        await Tool.RunAsync("sh", "-ec", $"""
+            cd {app.Folder}/root; mkdir bin data; chown 70 data; chmod +x cgi-bin/add; box=$(command -v busybox)
+            cp --parents $box $(ldd $box | grep -o '/[^ ]*') .
+            for name in sh cat stat wget httpd grep nslookup sleep; do ln -s $box bin/$name; done
+            tar cf ../layer.tar .
+            """);
+        return await File.ReadAllBytesAsync($"{app.Folder}/layer.tar");
     }
 
     async Task OperateAsync(TestApp app)
