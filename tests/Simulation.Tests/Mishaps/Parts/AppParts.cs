@@ -87,10 +87,11 @@ sealed class ProcessPart(string name, Cluster cluster, SimApps apps, AppProcess 
 
     Task<int> ServeAsync(SimInstance process)
     {
-        if (process.Spec is { Volume: null, DataFolder: null })
+        var hasAddOn = settings is { Web: not null, Stack: not null };
+        if (hasAddOn && process.Spec.Container is not { IsService: true })
             return process.ServeAsync(record => apps.Processes.CallAsync(process, "postgres", record));
-        if (settings.Web is not null && settings.Stack is not null && SimPostgres.FindMismatch(apps, process) is { } no)
-            throw new IOException(no);
+        if (hasAddOn && SimPostgres.FindMismatch(apps, process) is { } mismatch)
+            throw new IOException(mismatch);
         Primary = process.Node;
         var file = apps.DatabaseOf(process);
         return process.ServeAsync(record =>
