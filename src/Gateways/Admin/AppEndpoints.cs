@@ -23,6 +23,8 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
             http.OptionalText(AppRoutes.Access), async next =>
             {
                 await new FileGuard(context, http).CheckDeployAsync(next, pool: null);
+                if (apps.Client.Directory.Find(next.Name) is null)
+                    await KeptDataGuard.CheckAsync(context, http, next);
                 return new() { Project = AppRequests.Project(http) };
             })),
         Change(AppRoutes.Rollback, RollbackAsync),

@@ -11,7 +11,7 @@ static class KeptDataGuard
     {
         // A preview cannot take a name that has data, and may begin with a copy.
         var build = AdminCaller.Of(http).Build;
-        if (next.Process is not { IsStateful: true } || http.Flag(AppRoutes.AdoptData) || build is { IsPreview: true })
+        if (next.Process is { IsStateful: false } || http.Flag(AppRoutes.AdoptData) || build is { IsPreview: true })
             return;
         var found = await context.Services!.AskAsync(AppCalls.Get(next.Name), http.RequestAborted);
         var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found);
@@ -22,12 +22,13 @@ static class KeptDataGuard
             return;
         // Ids and serials come from one counter, so data with a higher id is the app's own.
         var data = DatabaseToolCalls.Read<DatabaseSummary>(answer).Database;
-        if (data.Id > live?.Serial)
+        if (data.Id > live?.Serial || (next.Process is null && data.Actors is null))
             return;
+        var kind = next.Process is null || data.HasOnlyActors() ? "the state of its actors"
+            : data.Head.Image.IsVolume ? "a volume" : "a database";
         var deletion = $"`quil app rm {next.Name} --with-data` deletes it{(live is null ? "" : " and this app")}";
         throw new AdminException(409, AdminErrors.Conflict,
-            $"a removed app has left a {(data.Head.Image.IsVolume ? "volume" : "database")} under the name "
-                + $"'{next.Name}', and this version would serve it",
+            $"a removed app has left {kind} under the name '{next.Name}', and this version would serve it",
             $"to use that data, repeat this with {FlagAdvice.Of(build).Flag(BuildFlags.AdoptData)}; {deletion}");
     }
 }

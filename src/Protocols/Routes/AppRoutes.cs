@@ -25,7 +25,7 @@ static class AppRoutes
         "discardFiles", "Required if the change discards files that a process app has outside its volumes.");
 
     public static readonly FlagParameter AdoptData = new(
-        "adoptData", "Required if the app would get the database or volume that a removed app of its name has left.");
+        "adoptData", "Required if the app would get the data that a removed app of its name has left.");
 
     public static readonly RouteParameter Project = new(
         "project", "A hash by which the client recognizes its project. The version keeps it.")
@@ -48,7 +48,7 @@ static class AppRoutes
     {
         Right = AdminRight.Deploy,
         Commands = "quil app deploy",
-        Parameters = [Outbound, Access, DiscardFiles, Project],
+        Parameters = [Outbound, Access, DiscardFiles, AdoptData, Project],
         Accepts = ["application/zip"],
         IsLongRunning = true,
         Remark = "The archive has `app.conf` at its root. The node does not run `build`.",

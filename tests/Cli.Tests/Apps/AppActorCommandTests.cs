@@ -50,6 +50,7 @@ public sealed class AppActorCommandTests(RunningNetwork network)
         Assert.Equal("thé,rye", await app.PostAsync("/", "rye"));
         await app.CommandAsync("rm", "--with-data");
         await app.CommandAsync("undelete");
+        Assert.Matches("state of its actors.*--adopt-data", (await app.TryDeployAsync()).Error.ReplaceLineEndings(" "));
         await network.MustAsync("app", "deploy", app.Folder, "--adopt-data");
         Assert.Equal("thé,rye,oat", await app.PostAsync("/", "oat"));
         await File.WriteAllTextAsync(file, """{"class":"Cart","id":"bob","state":{"cut":"\ud83d"}}""");

@@ -155,10 +155,10 @@ static class DatabaseRetention
         var kind = database.HasOnlyActors() ? "actors' state" : NameOfKind(database);
         if (fate == DataFate.Kept)
         {
-            var flags = database.HasOnlyActors() ? "" : $" that is deployed with --{kind} and --adopt-data";
+            var flags = database.HasOnlyActors() ? "--adopt-data" : $"--{kind} and --adopt-data";
             return
             [
-                $"its {kind} is kept for the next app of this name{flags}; "
+                $"its {kind} is kept for the next app of this name that is deployed with {flags}; "
                     + $"`quil app rm {app} --with-data` deletes it",
             ];
         }
