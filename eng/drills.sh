@@ -45,6 +45,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" release-upgrade servers,upgrades,market,hosts,spaces eng/servers/release_upgrade.py "$old"
   "$1" public-network servers,market,consensus eng/servers/ledger.py secure --pulse-squarings "$(size 150000 0)"
   "$1" mine-and-pay servers,market eng/servers/ledger.py mine-and-pay
+  "$1" home-router market,holders,network eng/servers/home_router.py
   "$1" manual-setup servers eng/manual-setup.sh
   "$1" push servers,builds eng/servers/push.py "${SOURCES:-artifacts/image-sources}"
   "$1" load-balancer s3 env SIZE="$(size 128 256)" eng/load-balancer.sh

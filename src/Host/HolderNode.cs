@@ -3,11 +3,13 @@ using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
 using QuilActors.Actors.Market;
+using QuilActors.Actors.PortMapping;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Validating;
 using QuilActors.Gateways.Admin;
 using QuilActors.Host.Listeners;
+using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
@@ -15,6 +17,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.PortMapping;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Pieces;
@@ -75,6 +78,7 @@ static class HolderNode
         using var accounts = SaleSetup.OpenFolders(settings);
         var net = Node.Net(settings.P2p);
         await using var transport = Node.Transport(settings, identity);
+        MappedPort? mapped = null;
         var ports = PortsOf(settings, folder) with
         {
             Founders = settings.Holder is { Account: null, MarketFile: null }
@@ -95,6 +99,8 @@ static class HolderNode
             if (noCores is not null)
                 Warn(noCores);
             ports = ports with { Sale = worker?.AddTo(ports.Sale!) ?? ports.Sale };
+            mapped = MapPort(settings, system, identity);
+            await (mapped?.WaitForFirstAttemptAsync().WaitAsync(stop) ?? Task.CompletedTask);
             var holder = HolderSupervisor.Start(system, identity, transport, net, ports);
             var relay = NodeRelay.Start(settings, transport, system);
             var validator = ledger is null ? null : new ValidatorAccess(ports.Sale!.Market,
@@ -115,11 +121,14 @@ static class HolderNode
                     view = view with { Market = sold with { PayTo = report } };
                 }
                 string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
-                return view with { Problem = view.Problem ?? relay.Problem ?? noCores, Addresses = addresses };
+                var mapping = mapped?.View;
+                var problem = view.Problem ?? relay.Problem ?? noCores ?? mapping?.Problem;
+                return view with { Problem = problem, Addresses = addresses, PortMapping = mapping };
             }, () => WalletAsync(holder, identity), stop);
         }
         finally
         {
+            await (mapped?.StopAsync() ?? Task.CompletedTask);
             await system.Terminate();
             await NodeTasks.StopAsync(system, new NodeLog(log).Info);
         }
@@ -128,8 +137,13 @@ static class HolderNode
 
         IEnumerable<Multiaddr> Addresses() => OwnAddresses.For(Reach.Machine, net.Announce, net.Listen,
                 net.Listen.Any(OwnAddresses.IsAny) ? transport.LocalAddresses() : [], [])
-            .OrderBy(static address => (address.IsLoopback, address.Relay is null, address.Kind == HostKind.Ip6));
+            .OrderBy(static address => (address.IsLoopback, address.Relay is null, address.Kind == HostKind.Ip6))
+            .Prepend(mapped?.Address).OfType<Multiaddr>().Distinct();
     }
+
+    static MappedPort? MapPort(NodeSettings settings, ActorSystem system, NodeIdentity identity)
+        => !settings.Holder.MapsPort ? null : new(system, new NatSockets(settings.P2p.Listen.Address),
+            (ushort)settings.P2p.Listen.Port, Pcp.NonceOf(identity.Seed.Span));
 
     static async Task ServeAdminAsync(
         NodeSettings settings, ActorSystem system, ValidatorAccess? validator, MarketPayer payer,

@@ -15,6 +15,8 @@ public sealed class ConnectionTests
         "NodeService", "RunnerSocket", "SandboxedProcess", "UnixSocketHandler",
         // It asks the machine's resolvers by their addresses, each for a limited time.
         "NameServers",
+        // It connects only to the router's address, and must choose its own.
+        "NatSockets",
     ];
 
     [Fact]

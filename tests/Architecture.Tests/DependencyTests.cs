@@ -34,6 +34,7 @@ public sealed partial class DependencyTests
         ["Ownership"] = 0,
         ["Transport"] = 1,
         ["Discovery"] = 1,
+        ["PortMapping"] = 1,
         ["Vdf"] = 1,
         ["Scoring"] = 1,
         ["Frames"] = 1,

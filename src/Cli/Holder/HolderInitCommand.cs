@@ -42,6 +42,8 @@ sealed class HolderInitCommand(CliContext context)
         Description = "a relay through which others reach it, so that it needs no open port; repeatable",
         HelpName = "multiaddr",
     };
+    readonly Option<bool> _mapPort = new("--map-port")
+    { Description = "ask the router to forward its port, by PCP, NAT-PMP or UPnP; can be added later" };
     readonly Option<long?> _size = SizeOption.Create("--size", "the most to store, such as 2TiB; default: no limit");
     readonly Option<string?> _payTo = Text("--pay-to", "address", "send its earnings to this wallet once a period");
     readonly HolderWords _words = new(context);
@@ -52,7 +54,7 @@ sealed class HolderInitCommand(CliContext context)
         Run(parsed, market, await _words.ReadAsync(parsed, market, cancel));
         return ExitCode.Ok;
     }, [_genesis, _account, _market, _price, _readPrice, _cores, _fuelPrice, _size, _peers, _listen, _announce,
-        _relays, _name, _data, _tickets.Goal, _tickets.Cores, _payTo, .. _words.Options]);
+        _relays, _mapPort, _name, _data, _tickets.Goal, _tickets.Cores, _payTo, .. _words.Options]);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -69,7 +71,9 @@ sealed class HolderInitCommand(CliContext context)
         var copy = Path.Combine(files.Layout.Folder, market is null ? "genesis.json" : MarketFile.Name);
         var network = market is not null ? Encoding.UTF8.GetBytes(market.ToJson())
             : files.Account is null ? ReadGenesis(parsed) : null;
-        if (File.Exists(config) && (File.ReadAllText(config) != files.Text || IsOtherNetwork(copy, network, market)))
+        var old = File.Exists(config) ? File.ReadAllText(config) : null;
+        var addsMapping = files.MapsPort && old == (files with { MapsPort = false }).Text;
+        if (old is not null && ((old != files.Text && !addsMapping) || IsOtherNetwork(copy, network, market)))
         {
             throw new CliException(ExitCode.Conflict, "Exists", $"{config} exists with other settings",
                 "edit that file, or create another holder with --name");
@@ -90,6 +94,8 @@ sealed class HolderInitCommand(CliContext context)
             _words.Show(parsed, files, isNew);
         if (files.IsListening && IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
             context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
+        if (addsMapping)
+            context.Say(parsed, "it maps its port from its next start on; if it is running, restart it");
         context.Print($"quil run --config {ShellWord.Quote(config)}");
     }
 
@@ -148,7 +154,11 @@ sealed class HolderInitCommand(CliContext context)
         var known = peers.Concat(announce).Concat(market?.Nodes ?? []);
         if (known.Where(static address => address.Reach > Reach.Machine).ToList() is [_, ..] remote)
             listen.Address = remote.Exists(static one => one.Kind == HostKind.Ip6) ? IPAddress.IPv6Any : IPAddress.Any;
-        var relays = RelaysOf(parsed);
+        var (relays, mapsPort) = (RelaysOf(parsed), parsed.GetValue(_mapPort));
+        if (mapsPort && IPAddress.IsLoopback(listen.Address))
+            listen.Address = IPAddress.Any;
+        if (mapsPort && ListenOf(parsed) is { } given && !HolderSettings.IsMappable(given))
+            throw Usage($"--map-port cannot make a router reach {given}", "omit --listen, or use 0.0.0.0:8670");
         var files = new HolderFiles(home, name, ListenOf(parsed) ?? listen)
         {
             Account = AccountOf(parsed),
@@ -161,7 +171,8 @@ sealed class HolderInitCommand(CliContext context)
             PayTo = PayToOf(parsed, market),
             Peers = peers,
             Relays = relays,
-            IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,
+            MapsPort = mapsPort,
+            IsListening = relays.Length == 0 || mapsPort || announce.Length > 0 || parsed.GetValue(_listen) is not null,
             Announce = [.. announce.Select(static address => address.WithPeer(null))],
         };
         return parsed.GetValue(_data) is { Length: > 0 } data ? files with { Data = FullPath(data) } : files;

@@ -27,6 +27,8 @@ static class HolderReport
         yield return ("holder", $"{view.Name}  {view.Key}");
         foreach (var address in view.Addresses)
             yield return ("address", address);
+        if (view.PortMapping is { Report: var mapping } && mapping != view.Problem)
+            yield return ("port mapping", mapping);
         if (isOwn)
         {
             yield return ("account", view.Account is { } account ? $"{account}, epoch {view.AccountEpoch}"

@@ -6,6 +6,8 @@ static class HolderHealth
     // The probes need no token, so they name no paths.
     public static string? ProblemOf(HolderProcessView view) => view switch
     {
+        { PortMapping.HasFailed: true } when view.Problem == view.PortMapping.Problem
+            => "its router forwards no port; see `quil holder status`",
         { Problem: not null } => "the disk failed or is full, a relay is unreachable, or a certificate is unusable",
         { DamagedPieces: > 0 } => "pieces are damaged or unreadable",
         { UnlistedPieces: > 0 } => "its list lacks stored pieces; see `quil holder status`",

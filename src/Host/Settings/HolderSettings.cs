@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using QuilActors.Hocon;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Stripes;
@@ -41,6 +43,9 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
 
     public TicketSettings Tickets { get; init; }
 
+    /// <summary>It asks its router to forward the peer port.</summary>
+    public bool MapsPort { get; init; }
+
     /// <summary>A valid address, whose chain is not checked yet.</summary>
     public string? PayTo { get; init; }
 
@@ -48,6 +53,10 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
     public static ulong? ParsePrice(string? text)
         => decimal.TryParse(text?.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
             && quil <= 1_000_000_000 ? (ulong)decimal.Ceiling(quil * Emission.UnitsPerQuil) : null;
+
+    /// <summary>Whether a router can forward to a port that listens here.</summary>
+    public static bool IsMappable(IPEndPoint listen) => listen.Port > 0 && (listen.Address.Equals(IPAddress.IPv6Any)
+        || (listen.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(listen.Address)));
 
     public static HolderSettings Read(HoconReader c)
     {
@@ -58,6 +67,7 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
             c.Duration("scrub-interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
         {
             TrashTime = c.Duration("trash-time", TimeSpan.Zero, TimeSpan.FromDays(365)),
+            MapsPort = c.Bool("map-port"),
         };
         if (text is not null && settings.Account is null)
             c.Reject("must be the account's public key, 64 hex digits", "account");

@@ -82,6 +82,10 @@ static class SettingsLoader
         };
         if (settings.HostStateFile is not null && (settings.Holder.IsStandalone || settings.Cluster is not null))
             problems.Add("quil.host.state-file", "a host cannot also be a holder or a machine of a cluster");
+        if (settings.Holder is { MapsPort: true, IsStandalone: false })
+            problems.Add("quil.holder.map-port", "needs standalone = on, because only a holder's port is mapped");
+        else if (settings.Holder.MapsPort && !HolderSettings.IsMappable(settings.P2p.Listen))
+            problems.Add("quil.holder.map-port", "needs a quil.p2p.listen that a router reaches, such as 0.0.0.0:8670");
         var apps = AppsReader.Read(quil.Child("apps"), settings, problems);
         settings = settings with { Apps = apps with { Builds = BuildSettings.Read(quil.Child("builds"), problems) } };
         settings = settings with { Acme = TlsReader.ReadAcme(quil.Child("acme"), settings) };

@@ -63,6 +63,8 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
     /// <summary>If false, <see cref="Listen"/> only determines the admin port.</summary>
     public bool IsListening { get; init; } = true;
 
+    public bool MapsPort { get; init; }
+
     public string Text => $$"""
         {{Heading}}
         quil {
@@ -74,7 +76,7 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
                 announce = [{{string.Join(", ", Announce.Select(Quote))}}]
                 bootstrap = [{{string.Join(", ", Peers.Select(Quote))}}] }
           admin { listen = "127.0.0.1:{{Layout.AdminPort}}", socket = "./quil.sock", token-file = "./admin.token" }
-        }{{PayToLine}}{{(FollowsAlways ? "\nquil.validator.follow-always = on" : "")}}
+        }{{PayToLine}}{{MapPortLine}}{{(FollowsAlways ? "\nquil.validator.follow-always = on" : "")}}
 
         """;
 
@@ -93,6 +95,8 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
         : string.Create(CultureInfo.InvariantCulture, $", read-price = {(decimal)ReadPrice / Emission.UnitsPerQuil}");
 
     string PayToLine => PayTo is null ? "" : $"\nquil.holder.pay-to = {Quote(PayTo)}";
+
+    string MapPortLine => MapsPort ? "\nquil.holder.map-port = on" : "";
 
     string CoresField => Cores == 0 ? "" : $", cores = {Cores}";
 

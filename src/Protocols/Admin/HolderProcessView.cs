@@ -34,8 +34,24 @@ sealed record HolderProcessView(
     /// <summary>Absent unless it sells cores.</summary>
     public WorkerView? Worker { get; init; }
 
+    /// <summary>Absent unless `quil.holder.map-port` is on.</summary>
+    public PortMappingView? PortMapping { get; init; }
+
     /// <summary>Only if they were asked for.</summary>
     internal PayoutsView? Payouts { get; init; }
+}
+
+/// <summary>The port that a holder has asked its router to forward.</summary>
+/// <param name="Report">What the router does, or the cause and remedy of a failure.</param>
+sealed record PortMappingView(string Report, bool HasFailed)
+{
+    /// <summary>Where others reach the holder; absent while no port is mapped.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>One of: PCP, NAT-PMP, UPnP. Absent while no port is mapped.</summary>
+    public string? Protocol { get; init; }
+
+    internal string? Problem => HasFailed ? Report : null;
 }
 
 /// <summary>The tasks that a holder runs for its accounts (experimental).</summary>

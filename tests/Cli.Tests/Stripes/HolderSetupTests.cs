@@ -40,6 +40,26 @@ public sealed class HolderSetupTests : IDisposable
     }
 
     [Fact]
+    public async Task Port_mapping_is_off_until_it_is_asked_for_and_needs_a_port_that_a_router_reaches()
+    {
+        string[] options = ["--peer", "n1.example:8336"];
+        await InitAsync(options);
+        Assert.False(SettingsOf("h1").Holder.MapsPort);
+        Assert.Equal(ExitCode.Conflict, (await InitAsync([.. options, "--map-port", "--size", "1GB"])).Exit);
+        Assert.Equal(ExitCode.Ok, (await InitAsync([.. options, "--map-port"])).Exit);
+        Assert.Equal(ExitCode.Conflict, (await InitAsync(options)).Exit);
+        Assert.True(SettingsOf("h1").Holder.MapsPort);
+        Assert.False(SettingsOf("h1", "quil.holder.map-port=off").Holder.MapsPort);
+        Assert.All((string[])["p2p.listen=off", "p2p.listen=\"127.0.0.1:8670\"", "holder.standalone=off"], set
+            => Assert.Contains("quil.holder.map-port", Assert.Throws<SettingsException>(
+                () => SettingsOf("h1", $"quil.{set}")).Message, StringComparison.Ordinal));
+
+        Assert.Equal(ExitCode.Usage, (await InitAsync("--name", "h2", "--map-port", "--listen", "[::1]:8672")).Exit);
+        await InitAsync("--name", "h2", "--map-port");
+        Assert.Equal("0.0.0.0:8672", SettingsOf("h2").P2p.Listen.ToString());
+    }
+
+    [Fact]
     public async Task Init_for_a_market_copies_its_file_and_names_the_address_for_the_bond()
     {
         var (file, member) = (Path.Combine(_layout.Home, "m.json"), SettingsOf("n1").Node);

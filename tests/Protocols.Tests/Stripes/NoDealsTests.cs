@@ -36,6 +36,21 @@ public sealed class NoDealsTests
         Assert.Equal((false, null), (NoDeals.NeedsSurvey(ViewOf(holder)), NoDeals.Explain(ViewOf(holder), null)));
     }
 
+    [Fact]
+    public void Port_mapping_is_suggested_only_to_a_holder_without_it_that_cannot_be_reached()
+    {
+        var holder = new TestHolder();
+        var silent = new OfferSurvey(
+            new(holder.Market.Position!.Head, [TestMarket.Offer(holder.Party)]), TestMarket.Terms, IsSilent: true);
+        var offered = ViewOf(holder);
+        var unreachable = offered with { Market = offered.Market! with { State = OfferStates.Unreachable } };
+        var mapped = offered with { PortMapping = new("", false) { Address = "/ip4/192.0.2.1/tcp/8670" } };
+        HolderProcessView[] views = [offered, unreachable, unreachable with { PortMapping = new("", true) }, mapped];
+        Assert.Equal([true, true, false, false], views.Select(
+            view => NoDeals.Explain(view, silent)!.Text.Contains("--map-port", StringComparison.Ordinal)));
+        Assert.NotEqual(NoDeals.Silent, NoDeals.Explain(mapped, silent)!.Reason);
+    }
+
     static HolderProcessView ViewOf(TestHolder holder) => HolderViews.Of("h1", holder.Accounts, null, null) with
     {
         Market = HolderViews.Of(holder.Accounts, holder.Market, null),

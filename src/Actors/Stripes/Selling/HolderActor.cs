@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
@@ -66,6 +67,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         Receive<Resume>(OnResume);
         Receive<Tick>(_ => OnTick());
         Receive<GetHolderView>(OnGetView);
+        Receive<OwnAddressChanged>(_ => (_poller.IsValueCreated ? _poller.Value : null)?.Refresh());
         Receive<GetHolderChain>(_ => Sender.Tell(TryOpen() is null
             ? new HolderChain(null, CopyStanding.Unknown) : new(_poller.Value.Client, _poller.Value.Copy)));
     }
@@ -106,6 +108,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     protected override void PreStart()
     {
         _net.Tell(PeerProtocols.Holder.ServedBy(Self));
+        Context.System.EventStream.Subscribe<OwnAddressChanged>(Self);
         if (_ports.Sale is not null)
             StartTicking();
     }

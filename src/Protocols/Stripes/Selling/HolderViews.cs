@@ -67,7 +67,7 @@ static class HolderViews
         OfferStates.Connecting => "the market has not answered yet",
         OfferStates.Closed => "the market is not open; its members must run `quil market open`",
         OfferStates.Unreachable => "accounts can dial none of its addresses; set quil.p2p.announce to a public IP "
-            + "address, or set quil.p2p.relays",
+            + "address, turn on quil.holder.map-port behind a router, or set quil.p2p.relays",
         OfferStates.Unfunded => $"send {Amounts.Quil(view.NeededUnits)} to {view.ShownAddress} for the bond; the "
             + "offer is made when they arrive",
         OfferStates.Earning => $"its tickets are earning the bond, which lacks {Amounts.Quil(view.NeededUnits)}; "

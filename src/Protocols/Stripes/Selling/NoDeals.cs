@@ -30,7 +30,10 @@ static class NoDeals
         if (view.Market is not { State: not OfferStates.Own } market || HasDeal(market))
             return null;
         if (market.State != OfferStates.Offered)
-            return new(market.State, WithoutOffer(market.State));
+        {
+            var advice = market.State == OfferStates.Unreachable ? MappingAdvice(view) : "";
+            return new(market.State, WithoutOffer(market.State) + advice);
+        }
         return survey?.Offers.Offers.FirstOrDefault(one => one.Holder == view.Key) is { } own
             ? Compare(view, own, survey)
             : new(Undrawn, "no account has drawn its offer yet; ask again for a comparison with the other offers");
@@ -38,6 +41,10 @@ static class NoDeals
 
     static bool HasDeal(HolderMarketView market) => market.Deals.Any(
         static deal => deal is { IsUnknown: false, IsInTrash: false, LimitBytes: > 0 });
+
+    static string MappingAdvice(HolderProcessView view) => view.PortMapping is not null ? ""
+        : "; to have a home router forward its port, repeat `quil holder init` with --map-port or add "
+            + "quil.holder.map-port = on to its settings, and restart it";
 
     static string WithoutOffer(string state) => state switch
     {
@@ -61,11 +68,13 @@ static class NoDeals
             return new(Price, $"its price and read price add up to {Amounts.Quil(own.ComparedPrice)}, but accounts "
                 + $"that find enough other offers pay at most {Amounts.Quil(priceMax)}; lower quil.holder.price");
         }
-        if (survey.IsSilent)
+        // Many routers forward a mapped port only for calls from outside.
+        if (survey.IsSilent && view.PortMapping?.Address is null)
         {
             return new(Silent, $"{string.Join(", ", own.Addresses)} cannot be reached from this machine, and accounts "
                 + "pass over an offer that does not answer; check quil.p2p.announce, the firewall and the router's "
-                + "port forwarding (some routers forward only calls from outside), or set quil.p2p.relays");
+                + "port forwarding (some routers forward only calls from outside), or set quil.p2p.relays"
+                + MappingAdvice(view));
         }
         if (view.FreeBytes <= 0)
             return new(Full, "its disk has no room for a piece; free some space");
