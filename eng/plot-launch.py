@@ -4,9 +4,10 @@
 import json
 import sys
 
-LAUNCHES = {"founders": "Founders' launch", "fair": "Fair launch"}
-COLORS = {"members": "#d55e00", "holders": "#0072b2", "tickets": "#007a59"}
-WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM = 480, 310, 45, 330, 60, 255
+PANELS = {"1": "Fair launch, 1 miner", "10": "Fair launch, 10 miners", "100": "Fair launch, 100 miners",
+          "0": "Founders' launch"}
+COLORS = {"founders": "#d55e00", "holders": "#0072b2", "miners": "#007a59"}
+WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM = 480, 270, 45, 345, 60, 215
 DAYS = 365
 Series = dict[str, dict[int, float]]
 
@@ -21,41 +22,37 @@ def x_of(day: int) -> float:
 
 def panel(title: str, series: Series) -> None:
     most, supply = max(one[DAYS] for one in series.values()), sum(one[DAYS] for one in series.values())
-    step = next(step for step in (1, 2, 5, 10, 20, 50, 100) if most <= 5 * step)
-    high = step * (int(most / step) + 1)
+    step = next(step for power in range(9) for step in (10**power, 2 * 10**power, 5 * 10**power) if most <= 5 * step)
+    high: int = step * (int(most / step) + 1)
 
-    def y_of(millions: float) -> float:
-        return BOTTOM + (TOP - BOTTOM) * millions / high
+    def y_of(quil: float) -> float:
+        return BOTTOM + (TOP - BOTTOM) * quil / high
 
-    print(f'<text x="{LEFT}" y="24" font-size="14" font-weight="bold">{title}: {supply:.1f} million QUIL</text>')
+    print(f'<text x="{LEFT}" y="24" font-size="14" font-weight="bold">{title}: {supply:,.0f} QUIL</text>')
     text(LEFT, 43, "millions of QUIL earned so far")
     for tick in range(0, high + 1, step):
         print(f'<path d="M{LEFT} {y_of(tick):.0f}H{RIGHT}" stroke="#ddd"/>')
-        text(LEFT - 10, y_of(tick) + 4, str(tick), "end")
+        text(LEFT - 10, y_of(tick) + 4, f"{tick / 1e6:g}", "end")
     for day in (0, 90, 180, 270, DAYS):
         text(x_of(day), BOTTOM + 20, str(day), "middle")
     text((LEFT + RIGHT) / 2, BOTTOM + 40, "days", "middle")
-    label_y = 0.0
-    for name, totals in sorted(series.items(), key=lambda one: -one[1][DAYS]):
-        if totals[DAYS] == 0:
-            continue
+    for name, totals in series.items():
         line = " ".join(f"{x_of(day):.1f},{y_of(total):.1f}" for day, total in sorted(totals.items()))
         print(f'<polyline points="{line}" fill="none" stroke="{COLORS[name]}" stroke-width="2"/>')
-        label_y = max(label_y + 14, y_of(totals[DAYS]) + 4)
-        text(RIGHT + 8, label_y, f"{name} {totals[DAYS]:.1f} ({totals[DAYS] / supply:.0%})", color=COLORS[name])
+        text(RIGHT + 8, y_of(totals[DAYS]) + 4, f"{name} {totals[DAYS] / supply:.2%}", color=COLORS[name])
 
 
 def main() -> None:
-    launches: dict[str, Series] = {launch: {name: {} for name in COLORS} for launch in LAUNCHES}
+    launches: dict[str, Series] = {miners: {} for miners in PANELS}
     for row in json.loads(sys.stdin.readlines()[-1])["results"]:
         if row["unit"] == "QUIL":
-            launch, name, day = row["name"].split("-")
-            launches[launch][name][int(day)] = row["value"] / 1e6
-    print(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {2 * WIDTH} {HEIGHT}" '
+            _, miners, name, day = row["name"].split("-")
+            launches[miners].setdefault(name, {})[int(day)] = row["value"]
+    print(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {2 * WIDTH} {2 * HEIGHT}" '
           'font-family="sans-serif" font-size="12"><rect width="100%" height="100%" fill="white"/>')
-    for index, (launch, title) in enumerate(LAUNCHES.items()):
-        print(f'<g transform="translate({index * WIDTH} 0)">')
-        panel(title, launches[launch])
+    for index, (miners, title) in enumerate(PANELS.items()):
+        print(f'<g transform="translate({index % 2 * WIDTH} {index // 2 * HEIGHT})">')
+        panel(title, launches[miners])
         print("</g>")
     print("</svg>")
 

@@ -50,15 +50,20 @@ class Miner:
         return market
 
 
-def store_data(founders: Drill, file: str = URL) -> Server:
-    """A founder gives the customer its first coins."""
+def store_data(founders: Drill, file: str = URL, miner: Miner | None = None) -> Server:
+    """The miner gives the customer its first coins, or else a founder."""
     customer = founders.new_stranger()
     customer.start(f"{CUSTOMER_UP} >up.log 2>&1")
     wait_for("the customer's node", lambda: bool(read_json(customer, "quil status").get("final")))
     customer.run(on_market(RENT, file))
     customer.run(CODE.replace("10/30", "1/2"))
     address = find(r"\bquil1\w{58,}", customer.run(ACCOUNT_STATUS))
-    founders.first.run(f"quil token claim --wait; quil token transfer {address} 0.25 --wait --yes")
+    if miner:
+        look = miner.wait_until
+        wait_for("the miner's coins", lambda: int(look("its pay", "ticketUnits")["availableUnits"]) > UNITS)
+    else:
+        founders.first.run("quil token claim --wait")
+    (miner.computer if miner else founders.first).run(f"quil token transfer {address} 0.25 --wait --yes")
     customer.run("head -c 3000000 /dev/urandom >report.pdf")
     for line in STORE:
         customer.run(line)
@@ -77,7 +82,7 @@ def mine_and_pay(work: Path) -> None:
         market = one.wait_until("the bond", "bondUnits")
         require(int(market["fundedUnits"]) == 0, "a miner has received coins")
 
-    customer = store_data(founders)
+    customer = store_data(founders, miner=other)
     customer.run("quil fs cat docs/report.pdf | cmp - report.pdf")
     market = miner.wait_until("the rent", "rentUnits")
     require(sum(deal["storedBytes"] for deal in market["deals"]) > 3_000_000, "the miner lacks the data")

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Tests.Economics;
 using static QuilActors.Bench.Market.EconomicsRows;
 
@@ -47,24 +48,36 @@ static class LaunchRows
         foreach (var cores in (int[])[1, 10, 100, 1_000])
         {
             var frames = cores < 1_000 ? Frames : Frames / 4;
-            yield return Percent($"collected-{cores}", TicketTrial.Run(frames, new Miner(cores, cores)).Collected);
+            if (cores == 1_000)
+                yield return Percent("collected-1000", TicketTrial.Run(frames, new Miner(cores, cores)).Collected);
             yield return Percent($"party-against-{cores}",
                 TicketTrial.Run(frames, new(FairLaunch.PartyCores), new(cores, cores)).ShareOf(0));
         }
     }
 
+    /// <summary>The founders' launch is projected day by day. The fair launch runs frame by frame.</summary>
     static IEnumerable<BenchResult> FirstYear()
     {
         int[] days = [0, 7, 14, .. Enumerable.Range(1, 11).Select(static month => 30 * month), LaunchProjection.Days];
-        foreach (var (launch, isFair) in ((string, bool)[])[("founders", false), ("fair", true)])
+        var totals = new LaunchProjection().Totals(ConsensusProfile.Mainnet);
+        foreach (var day in days)
         {
-            var totals = new LaunchProjection().Totals(ConsensusProfile.Mainnet with { IsFairLaunch = isFair });
+            yield return new($"year-0-founders-{day}", Math.Round(totals[day].Members), "QUIL");
+            yield return new($"year-0-holders-{day}", Math.Round(totals[day].Holders), "QUIL");
+        }
+        foreach (var miners in (int[])[1, 10, 100])
+        {
+            var year = TicketTrial.Run(LaunchProjection.Days * TicketTrial.DayFrames, new Miner(miners, miners));
+            yield return Percent($"collected-{miners}", year.Collected);
+            yield return Percent($"founders-against-{miners}", year.FoundersShare).AtMost(1);
             foreach (var day in days)
             {
-                yield return new($"{launch}-members-{day}", Math.Round(totals[day].Members), "QUIL");
-                yield return new($"{launch}-holders-{day}", Math.Round(totals[day].Holders), "QUIL");
-                yield return new($"{launch}-tickets-{day}", Math.Round(totals[day].Tickets), "QUIL");
+                yield return Quil($"year-{miners}-founders-{day}", year.Days[day].Founders);
+                yield return Quil($"year-{miners}-miners-{day}", year.Days[day].Miners);
             }
         }
+
+        static BenchResult Quil(string name, UInt128 units)
+            => new(name, Math.Round((double)units / Emission.UnitsPerQuil), "QUIL");
     }
 }

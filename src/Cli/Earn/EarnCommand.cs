@@ -6,13 +6,17 @@ namespace QuilActors.Cli.Earn;
 static class EarnCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Group("earn", "Earnings: score x unit reward",
-            HolderEarnings.AddTo(Now(context), context, HolderEarnings.Now), History(context),
+    {
+        var watch = new Option<bool>("--watch", "-w")
+        { Description = "repeat every second; at a holder, for each new final frame" };
+        return Verb.Group("earn", "Earnings: score x unit reward",
+            HolderEarnings.AddTo(Now(context, watch), context, HolderEarnings.Now, watch), History(context),
             HolderEarnings.AddTo(ExplainCommand.Build(context), context, HolderEarnings.Explain));
+    }
 
-    static Command Now(CliContext context)
-        => Verb.Ask(context, "now", "Earned so far, and the formula of the newest frame", async (_, admin, print,
-            cancel) =>
+    static Command Now(CliContext context, Option<bool> watch) => Verb.Ask(context, "now",
+        "Earned so far, with the newest frame's formula; at a holder, by kind of work",
+        (parsed, admin, print, cancel) => Verb.Repeat(parsed.GetValue(watch), async () =>
         {
             var e = await admin.CallAsync(EarningRoutes.Get, cancel);
             if (print.IsTable && e.Pending)
@@ -41,7 +45,7 @@ static class EarnCommand
                 ("formula", e.Formula),
                 ("proofs", $"{e.ProofsAccepted} accepted, {e.ProofsMissed} missed"),
             ]);
-        });
+        }, cancel), watch);
 
     static Column<EarningEntryView> Amount(string title, Func<EarningEntryView, UInt128> units)
         => new(title, e => $"{units(e)}", Right: true) { OnTerminal = e => Units.Quil(units(e)).Split(' ')[0] };

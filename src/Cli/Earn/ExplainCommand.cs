@@ -157,7 +157,7 @@ static class ExplainCommand
         foreach (var profile in profiles)
             context.PrintWrapped($"{profile.Name}: {profile.Note}");
         if (sums.Provers.Any(static prover => prover.Name == LaunchShares.TicketsName))
-            context.PrintWrapped("tickets: their share of a fair launch; `quil market status` shows what was burned");
+            context.PrintWrapped("tickets: the rest of the emission; `quil market status` shows how much was burned");
         var verdict = sums.Emitted == sums.Paid ? "the same" : "NOT the same";
         context.PrintWrapped(
             $"{Units.Count(sums.Frames, "frame")} emitted {sums.Emitted} units by the rules, and the journal "

@@ -1,4 +1,5 @@
 using System.CommandLine.Invocation;
+using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Earn;
 
@@ -6,37 +7,50 @@ namespace QuilActors.Cli.Earn;
 static class HolderEarnings
 {
     /// <summary>Makes a member's verb print a holder's earnings if the chosen node is a holder.</summary>
-    public static Command AddTo(Command verb, CliContext context, Action<Printer, HolderMarketView> show)
+    public static Command AddTo(
+        Command verb, CliContext context, Action<Printer, HolderMarketView> show, Option<bool>? watch = null)
     {
         var atMember = (AsynchronousCommandLineAction)verb.Action!;
         verb.SetAction(async (parsed, cancel) =>
         {
-            // The verbs' own options select a journal or its frames.
-            if (verb.Options.Any(option => parsed.GetResult(option) is { Implicit: false })
+            // The verbs' other options select a journal or its frames.
+            if (verb.Options.Any(option => option != watch && parsed.GetResult(option) is { Implicit: false })
                 || await FindAsync(context, parsed, cancel) is not { } holder)
                 return await atMember.InvokeAsync(parsed, cancel);
-            show(context.Printer(parsed), holder.Market is { Frame: > 0 } market ? market : throw new CliException(
-                ExitCode.Unavailable, "NoChain", "this holder has not read its chain yet", "see `quil holder status`"));
+            if (watch is not null && parsed.GetValue(watch))
+                await WatchAsync(context, parsed, show, cancel);
+            else
+                show(context.Printer(parsed), MarketOf(holder));
             return ExitCode.Ok;
         });
         return verb;
     }
 
-    public static void Now(Printer print, HolderMarketView view) => print.One(
-        view, HolderProcessJson.Default.HolderMarketView,
+    public static void Now(Printer print, HolderMarketView view)
+    {
+        if (print.IsTable)
+        {
+            var daily = view.Earnings.Aggregate(UInt128.Zero, static (sum, row) => sum + row.DailyUnits);
+            print.Table([.. view.Earnings, new EarningRowView("total", "", null, view.EarnedUnits, daily)],
+                new("WORK", row => row.Kind),
+                new("QUANTITY", QuantityOf, Right: true),
+                new("x QUIL EACH", row => Rounded(row.UnitReward / Emission.UnitsPerQuil), Right: true),
+                new("= QUIL", row => Amounts.Number(row.Units), Right: true),
+                new("A DAY", row => Rounded((double)row.DailyUnits / Emission.UnitsPerQuil), Right: true),
+                new("UNITS", row => $"{row.Units}", Right: true, WideOnly: true));
+        }
+        print.One(view, HolderProcessJson.Default.HolderMarketView,
         [
-            ("total", Units.Quil(view.EarnedUnits)),
-            ("rent", Units.Quil(view.RentUnits)),
-            ("reads", Units.Quil(view.ReadUnits)),
-            ("jobs", Units.Quil(view.WorkUnits)),
-            ("emission", Units.Quil(view.EmissionUnits)),
-            .. ValidatorPay(view).Select(static part => ($"  for {part.Name}", Units.Quil(part.Pay.Units))),
-            ("tickets", Units.Quil(view.TicketUnits)),
             ("to claim", Units.Quil(view.AvailableUnits)),
             ("to redeem", Units.Quil(view.UnredeemedUnits)),
             ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
             ("frame", $"{view.Frame}  (final)"),
+            .. view.Problem is { } problem ? [("problem", problem)] : ((string, string)[])[],
         ]);
+
+        static string QuantityOf(EarningRowView row)
+            => row.Quantity is null ? "" : $"{(row.IsEstimate ? "~" : "")}{Rounded(row.Quantity)} {row.Unit}";
+    }
 
     public static void Explain(Printer print, HolderMarketView view)
     {
@@ -77,6 +91,33 @@ static class HolderEarnings
         static (string, string) Line(string name, UInt128 units)
             => (name, $"{units,16} units  {Units.Quil(units)}");
     }
+
+    static HolderMarketView MarketOf(HolderProcessView holder) => holder.Market is { Frame: > 0 } market ? market
+        : throw new CliException(
+            ExitCode.Unavailable, "NoChain", "this holder has not read its chain yet", "see `quil holder status`");
+
+    /// <summary>Prints each new final frame until Ctrl-C, and waits while the holder restarts.</summary>
+    static Task WatchAsync(
+        CliContext context, ParseResult parsed, Action<Printer, HolderMarketView> show, CancellationToken cancel)
+    {
+        (ulong Frame, string? Problem)? shown = null;
+        return Verb.Repeat(watch: true, async () =>
+        {
+            var market = (await FindAsync(context, parsed, cancel))?.Market;
+            var state = (Frame: market?.Frame ?? 0, market?.Problem);
+            if (state != shown && state.Frame > 0)
+                show(context.Printer(parsed), market!);
+            else if (state != shown)
+                context.Say(parsed, "waiting until the holder runs and has read its chain ...");
+            shown = state;
+        }, cancel);
+    }
+
+    /// <summary>Four significant digits, or a whole number.</summary>
+    static string Rounded(double? value) => value is not { } number ? ""
+        : (number >= 1_000 ? Math.Round(number) : double.Parse(
+            number.ToString("G4", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture))
+            .ToString("0.####################", CultureInfo.InvariantCulture);
 
     static void PrintVouchers(Printer print, List<HolderDealView> deals)
     {

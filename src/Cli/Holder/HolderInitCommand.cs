@@ -68,6 +68,10 @@ sealed class HolderInitCommand(CliContext context)
     {
         var files = FilesOf(parsed, market);
         var config = files.Layout.ConfigFile;
+        // A holder whose settings name no goal for its tickets keeps them.
+        if (market?.Genesis.Profile.IsFairLaunch == true && files.Tickets.Goal is null
+            && !(File.Exists(config) && File.ReadAllText(config) == files.Text))
+            files = files with { Tickets = files.Tickets with { Goal = TicketGoal.Always } };
         var copy = Path.Combine(files.Layout.Folder, market is null ? "genesis.json" : MarketFile.Name);
         var network = market is not null ? Encoding.UTF8.GetBytes(market.ToJson())
             : files.Account is null ? ReadGenesis(parsed) : null;

@@ -10,7 +10,7 @@ sealed class TicketOptions
 {
     public Option<string?> Goal { get; } = new("--tickets")
     {
-        Description = "on a market with a fair launch, make tickets until it has its bond (default), always, or not",
+        Description = "on a market with a fair launch, make tickets always (default), until it has its bond, or not",
         HelpName = "bond|always|off",
     };
 
@@ -21,7 +21,9 @@ sealed class TicketOptions
     public static string? Explain(HolderFiles files, MarketFile market)
         => !market.Genesis.Profile.IsFairLaunch || files.Tickets.Goal == TicketGoal.Off ? null
             : "it needs no coins: once it runs, it earns its bond from tickets, which are proof of work on "
-                + $"{Units.Count(files.Tickets.Cores ?? 1, "core")}; `quil holder status` shows how far it is";
+                + $"{Units.Count(files.Tickets.Cores ?? 1, "core")}; `quil holder status` shows how far it is"
+                + (files.Tickets.Goal == TicketGoal.Always
+                    ? ". It then goes on mining, unless you set quil.holder.tickets to bond" : "");
 
     /// <exception cref="CliException">An option is invalid, or this market has no tickets.</exception>
     public TicketSettings Read(ParseResult parsed, MarketFile? market)

@@ -10,12 +10,8 @@ static class TicketReport
         if (market.Tickets is not { } tickets)
             yield break;
         yield return ("tickets", TicketViews.Describe(tickets));
-        if (tickets is { TriesPerSecond: > 0, TriesPerWinner: { } odds })
-        {
-            var pay = Units.Quil(tickets.PayUnits);
-            yield return ("rate", string.Create(CultureInfo.InvariantCulture,
-                $"{tickets.TriesPerSecond * 60:0.#} tries a minute; one in {odds:0} wins {pay}"));
-        }
+        if (Rate(tickets) is { } rate)
+            yield return ("rate", rate);
         yield return ("winners", $"{tickets.Won} won, {tickets.Paid} paid and {tickets.Expired} expired since the "
             + $"start; {Units.Quil(market.TicketUnits)} in all");
         if (market.NeededUnits > 0)
@@ -29,6 +25,13 @@ static class TicketReport
             yield return ("problem", problem);
     }
 
-    static string Duration(double seconds) => seconds > TimeSpan.FromDays(3_650).TotalSeconds ? "ten years or more"
-        : Units.Duration(TimeSpan.FromSeconds(Math.Ceiling(seconds)));
+    /// <summary>Null unless it is making tickets, and has measured its speed.</summary>
+    public static string? Rate(HolderTicketsView tickets)
+        => tickets is not { TriesPerSecond: > 0, TriesPerWinner: { } odds } ? null : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{tickets.TriesPerSecond * 60:0.#} tries a minute; one in {odds:0} wins {Units.Quil(tickets.PayUnits)}");
+
+    public static string Duration(double seconds)
+        => seconds > TimeSpan.FromDays(3_650).TotalSeconds ? "ten years or more"
+            : Units.Duration(TimeSpan.FromSeconds(Math.Ceiling(seconds)));
 }

@@ -11,6 +11,11 @@ static class LaunchText
             yield break;
         yield return ("launch", view.IsOpen ? "fair: anybody can earn by tickets, which are proof of work"
             : "fair: until the market opens, tickets do not count, and the members earn only enough for fees");
+        if (launch.PaysDeals)
+        {
+            yield return ("warning", "until the market is upgraded to level 9, its members get a tenth of the "
+                + "emission, and a holder that deals with itself can take most of the rest");
+        }
         if (view.IsOpen)
         {
             yield return ("tickets", $"{launch.Tickets} paid with {Units.Quil(launch.TicketUnits)}; the next gets "

@@ -91,8 +91,8 @@ sealed class TokenVerbs(
     /// <param name="units">Null for everything.</param>
     public async Task QuoteAsync(string to, UInt128? units)
     {
-        await CheckPayeeAsync(to, isAgreed: true);
-        var quote = await CallAsync(QuoteRoute(units));
+        var payee = await CheckPayeeAsync(to, isAgreed: true);
+        var quote = await CallAsync(QuoteRoute(units).With(TokenRoutes.To, $"{payee}"));
         context.Printer(parsed).One(quote, PaymentJson.Default.QuoteView,
             ("amount", Units.Quil(quote.Units)), ("fee", FeeOf(quote)));
     }
@@ -216,7 +216,7 @@ sealed class TokenVerbs(
     async Task<Bytes32> CheckPayeeAsync(string text, bool isAgreed)
     {
         var to = await PayeeAsync(text);
-        // The node itself refuses a key that has signed, which is all that a checksum leaves open.
+        // The node itself refuses a coin's id and a key that has signed, in a payment and in its quote.
         if (CoinAddress.HasChecksum(text))
             return to;
         var (asAddress, asKey) = (await LookUpAsync(to), await LookUpAsync(ChainHashes.AddressOf(to)));

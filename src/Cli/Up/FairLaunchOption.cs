@@ -7,7 +7,7 @@ namespace QuilActors.Cli.Up;
 static class FairLaunchOption
 {
     public static Option<bool> Create() => new("--fair-launch")
-    { Description = "holders earn their bonds from tickets, and founders a tenth of the emission (experimental)" };
+    { Description = "anybody can mine coins, and founders get a hundredth of what is mined (experimental)" };
 
     /// <summary>The profile with which to prepare a home that is to have a fair launch.</summary>
     /// <param name="named">Null keeps that of an existing home, and means devnet for a new one.</param>

@@ -29,7 +29,7 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
     /// <summary>What each account gets, and each holder beyond its bond.</summary>
     const ulong Funds = 10 * Emission.UnitsPerQuil;
 
-    /// <summary>What each account gets after a fair launch, whose founders earn that in a few frames.</summary>
+    /// <summary>What each account gets after a fair launch, where a holder mines that in a few frames.</summary>
     const ulong FairFunds = Emission.UnitsPerQuil / 4;
 
     const int DefaultHolders = 4, HoldersMin = 2;
@@ -119,6 +119,11 @@ sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts,
             validates ? [holder.Listen.Port + ValidatorSettings.PortOffset] : []))
             FreePort.Require(IPAddress.Loopback, port, holder.Name, "choose others with --base-port N");
         var size = bytes ?? (IsNew(holder) ? null : LocalHolders.SizeOf(holder)) ?? DefaultHolderBytes;
+        if (file.Genesis.Profile.IsFairLaunch)
+        {
+            var tickets = IsNew(holder) ? new(TicketGoal.Always, null) : LocalHolders.TicketsOf(holder);
+            holder = holder with { Tickets = tickets };
+        }
         (holder with { Heading = Heading, SizeBytes = size, Price = Price, FollowsAlways = validates }).Write();
         if (validates && files.Choice == ValidatorChoice.None)
             files.Choice = ValidatorChoice.Validate;

@@ -9,8 +9,8 @@ using QuilActors.Protocols.Market;
 namespace QuilActors.Cli.Up;
 
 /// <summary>Opens a local market, joins its accounts, and pays them and the holders from the earnings of its first
-/// member. After a fair launch the holders earn their bonds themselves. It does only what is missing, so it can follow
-/// an interrupted start.</summary>
+/// member. After a fair launch the holders mine their bonds and the accounts' money. It does only what is missing, so
+/// it can follow an interrupted start.</summary>
 sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say, CancellationToken cancel)
 {
     const ulong Budget = Emission.UnitsPerQuil;
@@ -29,7 +29,9 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
         var payable = unpaid.FindAll(static grant => grant.Units > 0);
         if (payable.Count < unpaid.Count)
             say("the holders earn their bonds from tickets ...");
-        await Task.WhenAll(OpenAsync(), payable.Count > 0 ? PayAsync(payable) : Task.CompletedTask);
+        await Task.WhenAll(OpenAsync(), payable.Count == 0 ? Task.CompletedTask
+            : market.File.Genesis.Profile.IsFairLaunch ? Task.WhenAll(payable.Select(PayFromTicketsAsync))
+            : PayAsync(payable));
         foreach (var grant in unpaid)
         {
             if (market.Holders.Contains(grant.Node))
@@ -84,6 +86,20 @@ sealed class MarketFunding(Devnet devnet, LocalMarket market, Action<string> say
             SettingsFile.WriteIfRoom(MarkerOf(grant), grant.Key.ToArray());
         }
         say("waiting until the payments and the holders' offers are final ...");
+    }
+
+    /// <summary>The founders of a fair launch earn too little, so each account is paid by a holder.</summary>
+    async Task PayFromTicketsAsync(MarketGrant grant, int index)
+    {
+        var holder = market.Holders[index % market.Holders.Count];
+        await UntilAsync(holder, HolderAsync,
+            view => IsBonded(view.Market) && view.Market!.AvailableUnits > grant.Units);
+        say($"sending {Units.Quil(grant.Units)} of {holder.Name}'s earnings to {grant.Node.Name} ...");
+        using var admin = AdminClient.ForSocket(holder.AdminSocket, Patience);
+        var transfer = new TransferRequest(ChainHashes.AddressOf(grant.Key), grant.Units);
+        await admin.CallAsync(MarketRoutes.Pay, transfer, cancel);
+        // The holder has stored the order, and continues it after a restart.
+        SettingsFile.WriteIfRoom(MarkerOf(grant), grant.Key.ToArray());
     }
 
     /// <summary>A claim takes only what the chain itself records as final. That can be less than the node shows, or

@@ -13,8 +13,8 @@ sealed class WalletCommand(CliContext context)
     {
         var setup = new SetupVerbs(context, _choice);
         return Verb.Group("wallet", "Keep, receive and send coins on a market, without a node",
-            setup.BuildNew(), Address(), Balance(), new SendVerb(context, _choice).Build(), History(), Phrase(),
-            setup.BuildRestore(), setup.BuildRenew(), List());
+            setup.BuildNew(), Address(), Balance(), new SendVerb(context, _choice).Build(), History(),
+            new MineVerb(context, _choice).Build(), Phrase(), setup.BuildRestore(), setup.BuildRenew(), List());
     }
 
     Command Address() => Local("address", "Print the address at which the wallet is paid", (parsed, wallet) =>
@@ -37,13 +37,16 @@ sealed class WalletCommand(CliContext context)
         return Task.FromResult(ExitCode.Ok);
     });
 
-    Command Balance() => Online("balance", "Show the wallet's proved balance", (parsed, session) =>
+    Command Balance() => Online("balance", "Show the wallet's proved balance",
+        (parsed, session) => PrintBalance(context.Printer(parsed), session));
+
+    public static void PrintBalance(Printer print, WalletSession session)
     {
         var (wallet, coins, book) = (session.Wallet, session.Link.Coins, session.Link.Book);
         var escrow = coins.Escrow;
         var view = new WalletBalanceView(wallet.Name, wallet.Record.ChainAddress, wallet.Address)
         {
-            Units = coins.Units + escrow.Available,
+            Units = coins.SpendableUnits,
             Coins = coins.Coins.Count,
             ClaimableUnits = escrow.Available,
             LockedUnits = escrow.Bond + escrow.Balance - escrow.Available,
@@ -51,8 +54,8 @@ sealed class WalletCommand(CliContext context)
             Frame = coins.Head.Frame,
             Warning = coins.Warning,
         };
-        context.Printer(parsed).One(view, WalletJson.Default.WalletBalanceView, [.. Lines(view)]);
-    });
+        print.One(view, WalletJson.Default.WalletBalanceView, [.. Lines(view)]);
+    }
 
     Command History() => Online("history", "List what the wallet has received and sent", (parsed, session)
         => HistoryVerb.Print(context, parsed,

@@ -60,6 +60,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
     async Task<QuoteView> QuoteAsync(HttpContext http)
     {
         var (goal, wallet) = (PaymentViews.QuotedGoalOf(http), await find());
+        if (http.Address(TokenRoutes.To, wallet.Client.Genesis.Chain) is { } to)
+            PaymentViews.Check(Require(await wallet.Client.PayeeAsync(to)), wallet.Client.Genesis.Chain);
         var coins = Require(await wallet.Client.CoinsAsync(wallet.Address));
         return PaymentViews.Quote(Require(await Payer.ReadAsync()), wallet.FundsOf(coins), goal);
     }
@@ -68,7 +70,8 @@ sealed class MarketTokenEndpoints(Func<Task<MarketWallet>> find, Func<MarketPaye
     {
         var client = (await find()).Client;
         var goal = PaymentViews.GoalOf(await MarketRoutes.Pay.ReadAsync(http, client.Genesis.Chain));
-        return PaymentViews.Checked(goal, Require(await client.PayeeAsync(goal.To)), client.Genesis.Chain);
+        PaymentViews.Check(Require(await client.PayeeAsync(goal.To)), client.Genesis.Chain);
+        return goal;
     }
 
     async Task<TrackedOrder> PlaceAsync(OrderGoal goal)

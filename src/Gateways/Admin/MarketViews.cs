@@ -41,7 +41,8 @@ static class MarketViews
         => totals.Tickets is not { } pool ? null : new LaunchView(
             pool.Paid, pool.PaidUnits, pool.PayUnits(profile.Tickets),
             ulong.MaxValue / profile.Tickets.TargetAt(pool.Surplus), totals.BurnedUnits,
-            profile.Secure ? (int)Math.Round(100 * FairLaunch.PartyShare(profile, pool, frame)) : null);
+            profile.Secure ? (int)Math.Round(100 * FairLaunch.PartyShare(profile, pool, frame)) : null)
+        { PaysDeals = totals.CountsDeals };
 
     static string StateOf(ChainDeal deal) => deal switch
     {

@@ -34,8 +34,11 @@ static class PaymentViews
     };
 
     /// <summary>A request keeps only the 32 bytes of its payee, so this cannot miss a checksum.</summary>
-    public static OrderGoal Checked(OrderGoal goal, Payee payee, ChainId chain)
-        => payee.Refusal(hasChecksum: true, chain) is { } refusal ? throw AdminException.BadRequest(refusal) : goal;
+    public static void Check(Payee payee, ChainId chain)
+    {
+        if (payee.Refusal(hasChecksum: true, chain) is { } refusal)
+            throw AdminException.BadRequest(refusal);
+    }
 
     /// <summary>The payment of a quote, whose fee does not depend on the payee.</summary>
     public static OrderGoal QuotedGoalOf(HttpContext http) => http.OptionalText(TokenRoutes.Units) switch

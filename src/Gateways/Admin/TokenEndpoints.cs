@@ -97,17 +97,24 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     async Task<OrderView> TransferAsync(HttpContext http)
     {
         var goal = PaymentViews.GoalOf(await ReadAsync(http, TokenRoutes.Transfer));
-        var asKey = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(ChainHashes.AddressOf(goal.To)));
-        var asAddress = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(goal.To));
-        var payee = new Payee(goal.To, asAddress.IsKnown, asKey.IsKnown, asKey.HasSigned) { IsCoin = asAddress.IsCoin };
-        PaymentViews.Checked(goal, payee, context.Views.Chain);
+        await CheckPayeeAsync(goal.To);
         return await AnswerAsync(goal.Kind == GoalKind.Pay
             ? new PayOrder(goal.To, goal.Units) : new PayAllOrder(goal.To) { Most = goal.Units });
+    }
+
+    async Task CheckPayeeAsync(Bytes32 to)
+    {
+        var asKey = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(ChainHashes.AddressOf(to)));
+        var asAddress = await AskAsync<CoinList>(context.Actors.Consensus, new GetCoins(to));
+        var payee = new Payee(to, asAddress.IsKnown, asKey.IsKnown, asKey.HasSigned) { IsCoin = asAddress.IsCoin };
+        PaymentViews.Check(payee, context.Views.Chain);
     }
 
     async Task<QuoteView> QuoteAsync(HttpContext http)
     {
         var goal = PaymentViews.QuotedGoalOf(http);
+        if (http.Address(TokenRoutes.To, context.Views.Chain) is { } to)
+            await CheckPayeeAsync(to);
         var (book, funds) = await WalletAsync();
         return PaymentViews.Quote(book, funds, goal);
     }

@@ -29,6 +29,10 @@ static class HolderMetrics
         OnChain("quil_holder_reads_slowed", now => now.Deals.Sum(deal => deal.Vouchers?.SlowedReads ?? 0),
             "Reads of its present accounts that it has delayed since its start, for lack of pay.");
         OnChain("quil_holder_emission_units", now => (double)now.EmissionUnits, "Emission that it has earned in all.");
+        ByKind("quil_holder_earned_units", row => (double)row.Units, "What each kind of work has earned in all.");
+        ByKind("quil_holder_earned_quantity", row => row.Quantity, "The work that earned it.");
+        ByKind("quil_holder_unit_reward_units", row => row.UnitReward, "The mean pay for a quantity of one.");
+        ByKind("quil_holder_earned_daily_units", row => (double)row.DailyUnits, "The recent pay for a day.");
         OnChain("quil_holder_bond_units", now => (double)now.BondUnits, "Its bond.");
         OnChain("quil_holder_bond_needed_units", now => (double)now.NeededUnits, "What its bond still lacks.");
         OnChain("quil_holder_ticket_units", now => (double)now.TicketUnits, "Pay for tickets in all.");
@@ -51,6 +55,13 @@ static class HolderMetrics
 
         void Gauge(string name, Func<HolderProcessView, double> read, string description)
             => meter.CreateObservableGauge(name, () => read(view()), description: description);
+
+        void ByKind(string name, Func<EarningRowView, double?> read, string description)
+            => meter.CreateObservableGauge(name, () =>
+                from row in view().Market?.Earnings ?? []
+                where read(row) is not null
+                select new Measurement<double>(read(row)!.Value, new KeyValuePair<string, object?>("kind", row.Kind)),
+                description: description);
 
         void Validator(string name, Func<ValidatorProcessView, double?> read, string description)
             => OnChain(name, now => now.Validator is { } validator ? read(validator) ?? 0 : 0, description);

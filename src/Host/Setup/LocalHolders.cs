@@ -46,6 +46,9 @@ static class LocalHolders
 
     public static int CoresOf(HolderFiles holder) => SettingsOf(holder).Int("cores");
 
+    public static TicketSettings TicketsOf(HolderFiles holder)
+        => TicketSettings.Read(SettingsOf(holder), hasMarket: true);
+
     static HoconReader SettingsOf(HolderFiles holder) => new HoconReader(
         SettingsLoader.LoadTree([holder.Layout.ConfigFile], []), "quil", new SettingsProblems()).Child("holder");
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Actor;
 using QuilActors.Actors.Market;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Gateways.Admin;
@@ -26,6 +27,9 @@ sealed class MarketVisit(Func<MarketFile, IMarketClient> clientOf)
 
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Null if the visit has no network of its own.</summary>
+    public ActorSystem? System { get; private init; }
+
     public static Instant Now => new(TimeProvider.System.GetUtcNow().UtcTicks);
 
     /// <exception cref="SetupException">The cryptographic library does not load.</exception>
@@ -33,8 +37,9 @@ sealed class MarketVisit(Func<MarketFile, IMarketClient> clientOf)
     {
         RequireSodium();
         var self = NodeKeys.Identity("wallet", RandomNumberGenerator.GetBytes(Ed25519.SeedBytes));
-        return PeerClient.RunAsync("wallet", self, (system, net)
-            => run(new MarketVisit(file => MarketClient.Over(system, net, file, MarketChecker.Real(file.Genesis)))));
+        return PeerClient.RunAsync("wallet", self, (system, net) => run(
+            new MarketVisit(file => MarketClient.Over(system, net, file, MarketChecker.Real(file.Genesis)))
+            { System = system }));
     }
 
     /// <exception cref="SetupException">The cryptographic library does not load.</exception>

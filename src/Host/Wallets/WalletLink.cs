@@ -1,5 +1,7 @@
+using Akka.Actor;
 using QuilActors.Actors.Market;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Ledger.Orders;
@@ -16,18 +18,22 @@ sealed class WalletLink
     readonly WalletFolder _wallet;
     readonly MarketWallet _money;
     readonly MarketPayer _payer;
+    readonly ActorSystem _system;
     WalletState? _state;
+    TrustedCheckpoint? _stored;
 
-    WalletLink(WalletFolder wallet, IMarketClient client)
+    WalletLink(WalletFolder wallet, IMarketClient client, ActorSystem system)
     {
         _money = new MarketWallet(client, wallet.Record.Owner,
             (request, escrow) => wallet.ReadKey() is var key && key.SignsFor(escrow) ? key.Sign(request) : null);
-        (_wallet, _payer) = (wallet, PayerOf(wallet));
-        StoreFailure = client.Trust.Checkpoint is { } checkpoint ? wallet.Checkpoints.Save(checkpoint) : null;
+        (_wallet, _payer, _system, _stored) = (wallet, PayerOf(wallet), system, client.Trust.Checkpoint);
+        StoreFailure = _stored is null ? null : wallet.Checkpoints.Save(_stored);
     }
 
     /// <summary>Why the newest checkpoint could not be stored.</summary>
     public string? StoreFailure { get; }
+
+    public ConsensusProfile Profile => _money.Client.Genesis.Profile;
 
     /// <summary>That of the last round.</summary>
     public CoinStatement Coins => _state!.Coins;
@@ -48,7 +54,7 @@ sealed class WalletLink
                 reached = await visit.ReachAsync(wallet.ReadMarket(), wallet.Checkpoints.Load(), cancel);
             return await run(new WalletLink(wallet, reached.Value ?? throw new MarketUnavailableException(
                 reached.Failure!, "check this computer's connection and clock, or give the wallet a current file with "
-                    + "`quil wallet renew --market FILE`; its money is safe meanwhile")));
+                    + "`quil wallet renew --market FILE`; its money is safe meanwhile"), visit.System!));
         });
 
     /// <summary>The stored book, which other commands may have changed since the last round.</summary>
@@ -68,6 +74,9 @@ sealed class WalletLink
     {
         var round = await _payer.AdvanceAsync(_money);
         _state = round.Value ?? _state;
+        // Mining can outlast the stored checkpoint.
+        if (_money.Client.Trust.Checkpoint is { } checkpoint && checkpoint.Outdates(_stored, Profile))
+            _wallet.Checkpoints.Save(_stored = checkpoint);
         return round.Failure;
     }
 
@@ -90,6 +99,10 @@ sealed class WalletLink
     /// <returns>Null if a node has pooled the request.</returns>
     public Task<string?> SubmitAsync(ReplaceKey request, WalletKey key)
         => _money.Client.SubmitAsync(request, Coins.Head, key.Signer, key.Sign);
+
+    /// <summary>It makes tickets from its first <see cref="WalletMining.Observe"/> until the command ends.</summary>
+    public WalletMining Mine(WalletKey key, UInt128? untilUnits, int cores)
+        => new(_system, _money.Client, key, untilUnits, cores);
 
     static MarketPayer PayerOf(WalletFolder wallet)
         => new(new OrderFile(Path.Combine(wallet.Folder, OrderFile.Name)), static () => MarketVisit.Now)

@@ -71,7 +71,11 @@ sealed record HolderMarketView(string State, string Address, ulong Frame)
     /// <summary>What its tickets were paid in all.</summary>
     public UInt128 TicketUnits { get; init; }
 
-    internal UInt128 EarnedUnits => RentUnits + ReadUnits + WorkUnits + EmissionUnits + TicketUnits;
+    /// <summary>All that its escrow has earned.</summary>
+    public UInt128 EarnedUnits => RentUnits + ReadUnits + WorkUnits + EmissionUnits + TicketUnits;
+
+    /// <summary>The same by kind of work, to the unit. It is empty until the holder has read its chain.</summary>
+    public IReadOnlyList<EarningRowView> Earnings { get; init; } = [];
 
     public UInt128 FeeUnits { get; init; }
 

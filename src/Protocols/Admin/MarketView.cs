@@ -49,7 +49,11 @@ sealed record MarketView(
 /// <param name="PartyPercent">An estimate of the share of the tickets that 100 further cores would win; only with a
 /// secure profile.</param>
 sealed record LaunchView(
-    ulong Tickets, UInt128 TicketUnits, UInt128 PayUnits, ulong TriesPerTicket, UInt128 BurnedUnits, int? PartyPercent);
+    ulong Tickets, UInt128 TicketUnits, UInt128 PayUnits, ulong TriesPerTicket, UInt128 BurnedUnits, int? PartyPercent)
+{
+    /// <summary>The chain is below level 9, so deals earn emission, and the members get a tenth of it.</summary>
+    public bool PaysDeals { get; init; }
+}
 
 /// <summary>A holder's offer.</summary>
 /// <param name="SizeBytes">0 if the holder is leaving.</param>

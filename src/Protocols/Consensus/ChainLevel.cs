@@ -28,7 +28,8 @@ static class ChainLevel
     /// <summary>The records of small writes to volumes, payments, and fees for new coins.</summary>
     public const int Integrity = 8;
 
-    /// <summary>The records of apps that a member of the previous level cannot read.</summary>
+    /// <summary>The records of apps that a member of the previous level cannot read, and a fair launch that pays only
+    /// for tickets and validating.</summary>
     public const int Defaults = 9;
 
     /// <summary>The services write the formats of this level even while the chain is lower, and do not work with a

@@ -101,9 +101,10 @@ sealed class ChainState
     public Bytes32 ScoreRoot => (_scoreRoot ??= new(MapRoot.Of(
         Scores.Select(pair => (pair.Key, pair.Value.ValueHash()))))).Value;
 
-    /// <summary>W: bytes of all deals and shard entries, including data that new shards have not committed.</summary>
-    public ulong WorldStateBytes
-        => Market.Totals.PaidBytes + Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
+    /// <summary>W: bytes of all deals that count and of all shard entries, including data that new shards have not
+    /// committed.</summary>
+    public ulong WorldStateBytes => (Market.Totals.CountsDeals ? Market.Totals.PaidBytes : 0)
+        + Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
 
     internal static ChainState First(ProverRing ring) => new(0,
         ImmutableSortedDictionary<Bytes32, ShardCommit>.Empty, ring,

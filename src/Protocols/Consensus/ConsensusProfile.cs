@@ -91,8 +91,7 @@ sealed record ConsensusProfile
 
     internal SeedTerms Seeds { get; init; } = SeedTerms.Devnet;
 
-    /// <summary>Whether anybody can earn by tickets, and the members get only a tenth. Set in the genesis file.
-    /// </summary>
+    /// <summary>Whether anybody can earn by tickets, and the founders get little. Set in the genesis file.</summary>
     internal bool IsFairLaunch { get; init; }
 
     internal TicketTerms Tickets { get; init; } = TicketTerms.Devnet;

@@ -19,12 +19,12 @@ static class FairLaunch
     /// <summary>Who gets the emission of a new network.</summary>
     public static string FoundersNote(ConsensusProfile profile)
     {
-        var world = profile.IsFairLaunch ? LaunchShares.WorldStateBytesMin : ScoreUnitReward.WorldStateBytesMin;
+        var world = profile.IsFairLaunch ? LaunchShares.WorldStateBytes : ScoreUnitReward.WorldStateBytesMin;
         var basis = Emission.Basis(profile.EmissionDifficulty, world);
         var daily = (double)Emission.OfFrame(basis, 1, (int)TimeSpan.MillisecondsPerDay) / Emission.UnitsPerQuil;
         return profile.IsFairLaunch
-            ? Said($"fair launch: once the market is open, the members get a tenth of at most {daily:N0} QUIL a day, ")
-                + "and anybody can mine; until then they earn only enough for fees"
+            ? Said($"fair launch: once the market is open, anybody can mine nine tenths of {daily:N0} QUIL a day; ")
+                + "the members get a hundredth of what is mined, and at least enough for fees"
             : Said($"founders' launch: the members get all the emission, {daily:N0} QUIL a day while the network is ")
                 + "empty, and nobody else can earn without coins from them";
     }

@@ -29,16 +29,22 @@ sealed record LaunchProjection(int Holders = 100, int Cores = 100, int EmptyDays
     /// </summary>
     public static LaunchIncome OfDay(ConsensusProfile profile, ulong dealBytes, double cores)
     {
-        var reward = new ScoreUnitReward(profile.SlotMilliseconds, profile.EmissionDifficulty).Reward(
-            new FrameWork(Bytes32.Zero, [], dealBytes, Rings: 1)
-            { DealBytes = dealBytes, Launch = profile.IsFairLaunch ? LaunchPhase.Open : LaunchPhase.None });
-        var (share, collected) = (Of(LaunchShares.TicketsAddress), FairLaunch.WinnersAtCeiling(profile, cores));
-        var tickets = share * Math.Min(1, collected);
-        return new LaunchIncome(Of(Bytes32.Zero), Of(DealPool.Address), tickets, share - tickets);
+        var policy = new ScoreUnitReward(profile.SlotMilliseconds, profile.EmissionDifficulty);
+        var work = new FrameWork(Bytes32.Zero, [], dealBytes, Rings: 1) { DealBytes = dealBytes };
+        if (profile.IsFairLaunch)
+        {
+            work = work with { Launch = LaunchPhase.Open, CollectedUnits = 0 };
+            var share = (double)LaunchShares.TicketShare(policy.Reward(work).EmissionUnits);
+            var winners = Math.Min(1, FairLaunch.WinnersAtCeiling(profile, cores));
+            work = work with { CollectedUnits = (ulong)(share * winners) };
+        }
+        var (reward, tickets) = (policy.Reward(work), Daily(work.CollectedUnits ?? 0));
+        return new(Of(Bytes32.Zero), Of(DealPool.Address), tickets, Of(LaunchShares.TicketsAddress) - tickets);
 
-        double Of(Bytes32 address) => reward.Provers.Where(prover => prover.Prover == address)
-            .Sum(static prover => (double)prover.Units)
-            / Emission.UnitsPerQuil * TimeSpan.MillisecondsPerDay / profile.SlotMilliseconds;
+        double Of(Bytes32 address) => Daily(reward.Provers.FirstOrDefault(one => one.Prover == address)?.Units ?? 0);
+
+        double Daily(UInt128 units)
+            => (double)units / Emission.UnitsPerQuil * TimeSpan.MillisecondsPerDay / profile.SlotMilliseconds;
     }
 
     /// <summary>The totals after each day, from day 0 to <see cref="Days"/>.</summary>

@@ -42,6 +42,10 @@ sealed record FrameWork(
 
     internal LaunchPhase Launch { get; init; }
 
+    /// <summary>The moving average of what tickets collect in a frame. Null while deals have a share of the emission:
+    /// in a founders' launch, and below level 9.</summary>
+    internal ulong? CollectedUnits { get; init; }
+
     /// <summary>The storage that the frame pays for, at any chain level.</summary>
     internal IEnumerable<StorageCredit> PaidStorage => Credits ?? Proofs.Select(StorageCredit.Of);
 }

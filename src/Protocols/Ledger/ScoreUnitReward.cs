@@ -16,11 +16,14 @@ sealed class ScoreUnitReward(int slotMilliseconds, ulong emissionDifficulty) : I
     public FrameReward Reward(FrameWork work)
     {
         var isFair = work.Launch != LaunchPhase.None;
-        var world = Math.Max(isFair ? LaunchShares.WorldStateBytesMin : WorldStateBytesMin, work.WorldStateBytes);
+        var world = work.CollectedUnits is not null ? LaunchShares.WorldStateBytes
+            : Math.Max(isFair ? LaunchShares.WorldStateBytes : WorldStateBytesMin, work.WorldStateBytes);
         var basis = Emission.Basis(emissionDifficulty, world);
         var emission = Emission.OfFrame(basis, work.Rings, slotMilliseconds);
         var consensus = work.Seats is { } seats ? ValidatorPool.Scores(work.Leader, seats) : WorkScore.Of(work);
-        var scored = isFair ? LaunchShares.AddTo(consensus, work, world) : DealPool.AddTo(consensus, work.DealBytes);
+        var scored = !isFair ? DealPool.AddTo(consensus, work.DealBytes)
+            : work.CollectedUnits is null ? LaunchShares.AddDealsAndTickets(consensus, work, world)
+            : LaunchShares.AddTickets(consensus, work, emission);
         var total = UInt128.Zero;
         foreach (var prover in scored)
             total = checked(total + prover.Score);

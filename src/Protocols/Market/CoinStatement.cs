@@ -26,6 +26,9 @@ sealed record CoinStatement(MarketHead Head, Escrow Escrow, IReadOnlyList<Coin> 
 
     public UInt128 Units => Funds.Sum(Coins);
 
+    /// <summary>The coins, and the free part of the escrow.</summary>
+    public UInt128 SpendableUnits => Units + Escrow.Available;
+
     public bool IsSeen => Coins.Count > 0 || Escrow.Funded > 0 || Escrow.HasOwnerSigned();
 
     public string? Warning => IsPartial ? $"only the {Coins.Count} largest coins are counted" : null;

@@ -55,7 +55,7 @@ static class MarketRoutes
 
     public static readonly AdminRoute<QuoteView> GetQuote = new(
         "GET market/token/quote", "Get the fee of a payment on the market", PaymentJson.Default)
-    { Commands = "quil token transfer", Parameters = [TokenRoutes.Units], Right = AdminRight.Read };
+    { Commands = "quil token transfer", Parameters = [TokenRoutes.Units, TokenRoutes.To], Right = AdminRight.Read };
 
     public static readonly AdminRoute<TransferRequest, OrderView> Pay = new(
         "POST market/token/pay", "Place an order that pays an address on the market", AdminJson.Default)

@@ -13,6 +13,8 @@ static class TokenRoutes
 
     public static readonly RouteParameter Units = new("units", "The amount in units. Default: the whole balance.");
 
+    public static readonly RouteParameter To = new("to", "The payee, which is then checked as for the payment itself.");
+
     public static readonly NumberParameter Id = new("id", "The order id.");
 
     public static readonly AdminRoute<BalanceView> GetBalance = new("GET token", "Get a balance", AdminJson.Default)
@@ -40,7 +42,7 @@ static class TokenRoutes
 
     public static readonly AdminRoute<QuoteView> GetQuote = new(
         "GET token/quote", "Get the fee of a payment", PaymentJson.Default)
-    { Commands = "quil token transfer", Parameters = [Units], Right = AdminRight.Read };
+    { Commands = "quil token transfer", Parameters = [Units, To], Right = AdminRight.Read };
 
     public static readonly AdminRoute<OrderView> Claim = new(
         "POST token/claim", "Turn confirmed earnings into a coin", AdminJson.Default)

@@ -72,6 +72,7 @@ public sealed class GoldenBinaryTests
             BondPerTiB = 1,
             Tickets = new() { PotUnits = 2, Paid = 3, PaidUnits = 4, Surplus = 5, Targets = [(8, 6)] },
         }),
+        ("market.totals", new MarketTotals { Tickets = new() { Targets = [(8, 6)], RecentUnits = 7 } }),
         ("catalog.fence", AccountFence.OfMarket),
         ("relay.head", SampleHead()),
         ("relay.segment", SampleHead().Tail.ToArray()),

@@ -19,6 +19,9 @@ public sealed class LaunchTextTests
 
         Assert.Matches(@"^7 paid with 9\S* QUIL; the next gets 2\S* QUIL, and one try in 1024 wins$", lines["tickets"]);
         Assert.StartsWith("5", lines["burned"], StringComparison.Ordinal);
+        Assert.Contains("level 9", lines["warning"], StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "warning", LaunchText.Lines(View(ConsensusProfile.Mainnet, Pool with { RecentUnits = 0 })).ToDictionary());
         Assert.Empty(LaunchText.Lines(View(ConsensusProfile.Mainnet, null)));
     }
 
@@ -36,7 +39,7 @@ public sealed class LaunchTextTests
 
     [Theory]
     [InlineData(false, "all the emission, 4,423,680 QUIL a day")]
-    [InlineData(true, "a tenth of at most 34,560 QUIL a day")]
+    [InlineData(true, "nine tenths of 34,560 QUIL a day; the members get a hundredth")]
     public void Founders_are_told_what_they_get(bool isFair, string text)
     {
         var note = FairLaunch.FoundersNote(ConsensusProfile.Mainnet with { IsFairLaunch = isFair });

@@ -109,9 +109,20 @@ public sealed class HolderSetupTests : IDisposable
         if (!isTaken)
             return;
         Assert.Equal(!isFair ? new TicketSettings(TicketGoal.Off, null)
-            : words.Length == 0 ? default : new(TicketGoal.Always, 3), SettingsOf("h1").Holder.Tickets);
+            : new(TicketGoal.Always, words.Length == 0 ? null : 3), SettingsOf("h1").Holder.Tickets);
         Assert.All((string[])["tickets=sometimes", "ticket-cores=0"],
             set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
+        if (words.Length > 0)
+            return;
+        // Repeating the command changes nothing, also for a holder whose settings name no goal.
+        var config = Path.Combine(_layout.Home, "h1", "node.conf");
+        var written = await File.ReadAllTextAsync(config);
+        foreach (var text in (string[])[written, written.Replace(", tickets = always", "", StringComparison.Ordinal)])
+        {
+            await File.WriteAllTextAsync(config, text);
+            Assert.Equal(ExitCode.Ok, (await InitAsync(["--market", file, "--size", "1TiB", "--price", "1"])).Exit);
+            Assert.Equal(text, await File.ReadAllTextAsync(config));
+        }
     }
 
     [Fact]

@@ -41,12 +41,12 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lone_miner_of_a_fair_launch_gets_a_hundredth_of_the_first_year()
+    public async Task The_founders_of_a_fair_launch_get_a_hundredth_of_what_a_lone_miner_gets()
     {
         var (exit, output, _) = await RunAsync("tokenomics", "launch", "--holders", "0", "--cores", "1");
         Assert.Equal(ExitCode.Ok, exit);
         Assert.Matches(@"founders\s+1,614,643,200\s+0\s+0\s", output);
-        Assert.Matches(@"fair\s+1,261,440\s+0\s+125,187\s", output);
+        Assert.Matches(@"fair\s+1,252\s+0\s+125,187\s", output);
     }
 
     [Theory]

@@ -85,7 +85,11 @@ public sealed class WalletNetworkTests : IAsyncLifetime
         Assert.Contains("\"OtherWords\"", (await heir.RunAsync(restoreHolder, words)).Error);
         Assert.Contains("\"UnknownPayee\"", (await user.RunAsync($"wallet send {hex} 1 -o json")).Error);
         Assert.Contains("id of a payment", (await user.RunAsync($"wallet send {received["coin"]} 1 --yes")).Error);
-        Assert.Contains("id of a payment", (await Member.RunAsync($"token transfer {received["coin"]} 1 --yes")).Error);
+        foreach (var flag in (string[])["--yes", "--dry-run"])
+        {
+            Assert.Contains(
+                "id of a payment", (await Member.RunAsync($"token transfer {received["coin"]} 1 {flag}")).Error);
+        }
         Assert.Equal(ExitCode.Conflict, (await user.RunAsync($"wallet send {payee} 6")).Exit);
         await PlaceAndQuitAsync(wallet, OrderGoal.Pay(hex, (ulong)Quil));
         // Only a payment that was never placed may be reported as such while the market is out of reach.

@@ -1,3 +1,4 @@
+using System.CommandLine.Invocation;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
 using QuilActors.Tests.Shared;
@@ -20,6 +21,32 @@ sealed class WalletUser(string home)
         string[] words = [.. command.Split(' '), "--home", home, "--timeout", $"{Hang.Limit.TotalSeconds}"];
         var exit = await CommandTree.RunAsync(context, words).WaitAsync(2 * Hang.Limit);
         return (exit, output.ToString(), error.ToString());
+    }
+
+    /// <summary>Runs a command that never ends by itself, and presses Ctrl-C when the script has ended.</summary>
+    /// <param name="script">Gets a function that returns all that the command has printed so far.</param>
+    public async Task InterruptAsync(string command, Func<Func<string>, Task> script)
+    {
+        using var text = new StringWriter();
+        using var writer = TextWriter.Synchronized(text);
+        using var interrupt = new CancellationTokenSource();
+        var parsed = CommandTree.Build(new CliContext(writer, writer, Variables.GetValueOrDefault))
+            .Parse([.. command.Split(' '), "--home", home, "--timeout", $"{Hang.Limit.TotalSeconds}"]);
+        var running = ((AsynchronousCommandLineAction)parsed.Action!).InvokeAsync(parsed, interrupt.Token);
+        try
+        {
+            await script(() =>
+            {
+                Assert.False(running.IsCompleted, $"quil {command} has ended: {running.Exception}");
+                lock (writer)
+                    return text.ToString();
+            });
+        }
+        finally
+        {
+            await interrupt.CancelAsync();
+        }
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
 
     /// <summary>Repeats the command while a node is starting.</summary>

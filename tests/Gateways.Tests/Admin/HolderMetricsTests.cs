@@ -21,6 +21,24 @@ public sealed class HolderMetricsTests
         Assert.Contains($"\nquil_holder_problem {expected}\n", text.Write(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Each_row_of_the_earnings_has_its_series_unless_its_quantity_is_unknown()
+    {
+        using var meter = new Meter("quil.holder-test");
+        using var text = new MetricsText(one => one == meter);
+        EarningRowView[] rows = [new("tickets", "winners", 4, 20, 7), new("jobs", "Gfuel", null, 3, 0)];
+        HolderMetrics.Register(meter, () => new("h1", default, null, 0, 0, 0, 0, 0, 0, 0, null, null)
+        { Market = new(OfferStates.Offered, "", 8) { Earnings = rows } });
+        string[] expected =
+        [
+            """earned_daily_units{kind="jobs"} 0""", """earned_daily_units{kind="tickets"} 7""",
+            """earned_quantity{kind="tickets"} 4""", """earned_units{kind="jobs"} 3""",
+            """earned_units{kind="tickets"} 20""", """unit_reward_units{kind="tickets"} 5""",
+        ];
+        Assert.Equal(expected.Select(static line => $"quil_holder_{line}"), text.Write().Split('\n')
+            .Where(static line => line.Contains("{kind=", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
     [Theory]
     [InlineData(null, 0)]
     [InlineData("its winners expire", 1)]

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Consensus;
@@ -9,11 +10,12 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Tests.Consensus;
 
 /// <summary>An account or a holder.</summary>
-sealed class TestParty(byte number)
+sealed class TestParty(int number)
 {
-    public byte[] Seed { get; } = TestChain.Fill(number).ToArray();
+    public byte[] Seed { get; } = number <= byte.MaxValue
+        ? TestChain.Fill((byte)number).ToArray() : SHA256.HashData(BitConverter.GetBytes(number));
 
-    public Bytes32 Key { get; } = new(Ed25519.PublicKeyFromSeed(TestChain.Fill(number).ToArray()));
+    public Bytes32 Key => field.IsZero ? field = new(Ed25519.PublicKeyFromSeed(Seed)) : field;
 
     public Bytes32 Address => ChainHashes.AddressOf(Key);
 }
@@ -105,11 +107,14 @@ sealed class TestMarket
         return _lists[list.Root] = list;
     }
 
-    public CommitManifest Commit(TestParty account, TestParty holder, int pieces)
+    /// <param name="claimedBytes">A size that the holder cannot prove.</param>
+    public CommitManifest Commit(TestParty account, TestParty holder, int pieces, long? claimedBytes = null)
     {
         var list = List(pieces);
         var manifest = new DealManifest(
             default, account.Key, holder.Key, 0, ++_nonce, default, list.Root, list.Count, list.Chunks, list.Bytes);
+        if (claimedBytes is { } bytes)
+            manifest = manifest with { Chunks = bytes, Bytes = bytes };
         return new CommitManifest(manifest, Ed25519.Sign(account.Seed, manifest.Digest().ToArray()));
     }
 
@@ -148,6 +153,18 @@ sealed class TestMarket
     public Voucher VoucherOf(TestParty account, TestParty holder, ulong reads, ulong work = 0, TestParty? signer = null)
         => Voucher.Issue(Chain.Genesis.Filter, DealOf(account, holder), new(reads, work), (signer ?? account).Key,
             digest => Ed25519.Sign((signer ?? account).Seed, digest.ToArray()));
+
+    /// <summary>A winner on the newest checkpoint. Its output is invented.</summary>
+    public Ticket Win(TestParty miner)
+    {
+        var at = Head.State.Checkpoints.Last().At;
+        while (true)
+        {
+            var ticket = new Ticket(at, _nonce++, new byte[132], 0);
+            if (ticket.Wins(miner.Key, State.Totals.Tickets!.TargetOf(at.Number)!.Value))
+                return ticket.Stamped(miner.Key, TicketTerms.Devnet.StampBits);
+        }
+    }
 
     public Request Sign(TestParty signer, IRequestBody body) => new PricedRequest(body)
         .ToRequest(Chain.Genesis.Filter, _nonce++, Head.Number + 100, signer.Key).Signed(signer.Seed);

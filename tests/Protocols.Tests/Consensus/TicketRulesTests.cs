@@ -9,7 +9,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Consensus;
 
-/// <summary>The chain's rules of a fair launch. <see cref="TestMarket"/> checks the supply in every frame.</summary>
+/// <summary>The chain's rules of tickets, and the shares at level 8. <see cref="TestMarket"/> checks the supply in
+/// every frame.</summary>
 public sealed class TicketRulesTests
 {
     /// <summary>What a devnet's frame emits at the floor of 16 TiB.</summary>

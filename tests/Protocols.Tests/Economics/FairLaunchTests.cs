@@ -1,5 +1,7 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Economics;
 
@@ -23,10 +25,26 @@ public sealed class FairLaunchTests
     [Theory]
     [InlineData(1, 0.009, 0.013)]
     [InlineData(10, 0.1, 0.12)]
-    [InlineData(200, 0.94, 1)]
-    public void Miners_collect_in_proportion_to_their_cores_and_never_more_than_the_share(
+    [InlineData(100, 0.94, 1)]
+    public void Miners_collect_by_their_cores_up_to_the_share_and_the_founders_have_at_most_a_hundredth(
         int cores, double least, double most)
-        => Assert.InRange(TicketTrial.Run(Frames, new Miner(cores, cores)).Collected, least, most);
+    {
+        var days = Tier.Count(fast: 4, all: 4, soak: LaunchProjection.Days);
+        var outcome = TicketTrial.Run(days * TicketTrial.DayFrames, new Miner(cores, cores));
+        Assert.InRange(outcome.Collected, least, most);
+        Assert.InRange(outcome.FoundersShare, 0.0095, 0.01);
+    }
+
+    [Fact]
+    public void Leaving_out_tickets_lowers_the_founders_pay_down_to_that_of_a_closed_market()
+    {
+        var all = PayOf(new(10), new(10));
+        Assert.InRange(PayOf(new(10), new(10) { IsLeftOut = true }) / all, 0.45, 0.55);
+        Assert.Equal(0.3456, PayOf(new Miner(20) { IsLeftOut = true }), 1e-9);
+
+        static double PayOf(params Miner[] miners)
+            => (double)TicketTrial.Run(TicketTrial.DayFrames, miners).Days[^1].Founders / Emission.UnitsPerQuil;
+    }
 
     [Theory]
     [InlineData(true, false, 0)]
@@ -69,7 +87,7 @@ public sealed class FairLaunchTests
         var empty = LaunchProjection.OfDay(Fair, 0, 1);
         Assert.Equal(452, LaunchProjection.OfDay(ConsensusProfile.Mainnet, 0, 0).Members / hundred, 1.0);
         Assert.Equal(3.5, (empty.Supply + empty.Burned) / hundred, 0.05);
-        Assert.Equal(3_456, empty.Members, 1.0);
+        Assert.Equal(3.43, empty.Members, 0.01);
         Assert.Equal(343, empty.Tickets, 1.0);
         var tickets = FairLaunch.WinnersAtCeiling(Fair, 1) * 8_640;
         Assert.True(empty.Tickets / tickets * 8e9 > (double)MarketTerms.Mainnet.OfferBond(0, FairLaunch.SuggestedBond));
@@ -80,7 +98,8 @@ public sealed class FairLaunchTests
     {
         var (founders, fair) = (Year(ConsensusProfile.Mainnet), Year(Fair));
         Assert.InRange(founders.Members / founders.Supply, 0.8, 0.9);
-        Assert.Equal(0.1, fair.Members / (fair.Supply + fair.Burned), 1e-6);
+        Assert.Equal(1 / 101.0, fair.Members / fair.Supply, 1e-6);
+        Assert.Equal(0, fair.Holders);
 
         static LaunchIncome Year(ConsensusProfile profile) => new LaunchProjection().Totals(profile)[^1];
     }

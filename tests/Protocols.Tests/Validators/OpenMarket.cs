@@ -20,11 +20,11 @@ sealed class OpenMarket
     byte _nextKey = 200;
 
     public OpenMarket(int holders = 4, ulong target = Bond, int founders = 1, bool chargesFees = false,
-        int level = ChainLevel.Safety)
+        int level = ChainLevel.Safety, bool isFairLaunch = false)
     {
-        Market = new TestMarket(isOpen: false, founders, chargesFees, level) { Complete = Complete };
+        Market = new TestMarket(isOpen: false, founders, chargesFees, level, isFairLaunch) { Complete = Complete };
         foreach (var vote in (IRequestBody[])[new MarketVote(TestMarket.Bond), new ConsensusVote(target, Bond)])
-            Market.Send([.. Enumerable.Range(1, founders).Select(i => Market.Sign(new TestParty((byte)i), vote))]);
+            Market.Send([.. Enumerable.Range(1, founders).Select(i => Market.Sign(new TestParty(i), vote))]);
         Holders = [.. Enumerable.Range(0, holders).Select(_ => Market.Holder(Bond))];
         foreach (var holder in Holders)
             Market.Apply(_parties[holder.Key] = holder, Registration(holder));

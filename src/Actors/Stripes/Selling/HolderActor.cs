@@ -7,6 +7,7 @@ using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
@@ -60,7 +61,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     {
         (_name, _options, _ports, _net) = (name, options, ports, net);
         if (ports.Sale is { Tickets: { } tickets, Market.Genesis.Profile: var profile })
-            _tickets = Context.ActorOf(TicketActor.Props(options, profile, tickets), "tickets");
+        {
+            _tickets = Context.ActorOf(
+                TicketActor.Props(options.Key, request => request.Signed(options.Seed), profile, tickets), "tickets");
+        }
         Reset();
         Receive<HolderTicketsView>(view => _ticketsView = view);
         Receive<RequestReceived>(OnRequest);

@@ -43,8 +43,8 @@ sealed class HolderPoller(
 
     public CopyStanding Copy { get; private set; } = CopyStanding.Unknown;
 
-    public HolderMarketView? View
-        => _market is null ? null : HolderViews.Of(accounts, _market, _failure ?? Copy.Problem ?? _refusal);
+    public HolderMarketView? View => _market is null ? null
+        : HolderViews.Of(accounts, _market, _failure ?? Copy.Problem ?? _refusal, Payouts.Log);
 
     public void OnCalled(PeerId member) => _member = member;
 

@@ -5,6 +5,7 @@ using QuilActors.Actors.Market;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Market;
@@ -13,14 +14,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
-/// <summary>To /user/holder/tickets: the newest verified state, and what the bond lacks in it.</summary>
+/// <summary>To a <see cref="TicketActor"/>: the newest verified state, and what its goal lacks in it.</summary>
 sealed record BondRead([property: Secret] IMarketClient Client, MarketPosition Position, UInt128 NeededUnits);
 
-/// <summary>/user/holder/tickets: runs a <see cref="TicketScheduler"/>, with a child for each core. It tells its parent
-/// a <see cref="HolderTicketsView"/> in each slot while it works, and at each change of state.</summary>
+/// <summary>Runs a <see cref="TicketScheduler"/> for a holder or a wallet, with a child for each core. It tells its
+/// parent a <see cref="HolderTicketsView"/> in each slot while it works, and at each change of state.</summary>
 sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
 {
-    readonly HolderOptions _holder;
+    readonly Bytes32 _key;
+    readonly Func<Request, Request> _sign;
     readonly HolderTickets _settings;
     readonly ConsensusProfile _profile;
     readonly TicketScheduler _maker;
@@ -30,10 +32,10 @@ sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
     HolderTicketsView? _told;
     bool _isSending;
 
-    TicketActor(HolderOptions holder, ConsensusProfile profile, HolderTickets settings)
+    TicketActor(Bytes32 key, Func<Request, Request> sign, ConsensusProfile profile, HolderTickets settings)
     {
-        (_holder, _profile, _settings) = (holder, profile, settings);
-        _maker = new TicketScheduler(holder.Key, profile, settings.Goal, settings.Cores,
+        (_key, _sign, _profile, _settings) = (key, sign, profile, settings);
+        _maker = new TicketScheduler(key, profile, settings.Goal, settings.Cores,
             NodeRandomness.Of(Context.System).Random.Next());
         On<BondRead>(read =>
         {
@@ -60,8 +62,9 @@ sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
 
     static Instant Now => Clock.Steady(Context.System);
 
-    public static Props Props(HolderOptions holder, ConsensusProfile profile, HolderTickets settings)
-        => NodeProps.Of(() => new TicketActor(holder, profile, settings));
+    public static Props Props(
+        Bytes32 key, Func<Request, Request> sign, ConsensusProfile profile, HolderTickets settings)
+        => NodeProps.Of(() => new TicketActor(key, sign, profile, settings));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -97,8 +100,7 @@ sealed class TicketActor : ReceiveActor, IWithTimers, IInspectable
     {
         _isSending = true;
         Background.Pipe(
-            () => read.Client.SubmitAsync(
-                ticket, read.Position.Head, _holder.Key, unsigned => unsigned.Signed(_holder.Seed)),
+            () => read.Client.SubmitAsync(ticket, read.Position.Head, _key, _sign),
             Self, success: refusal => new Sent(ticket, refusal), failure: fault => new Sent(ticket, fault.Message));
     }
 

@@ -1,4 +1,4 @@
-const unitsPerQuil = 8_000_000_000n;
+export const unitsPerQuil = 8_000_000_000n;
 
 /** Formats units as QUIL exactly, with at least four decimals, like the command line. */
 export function quil(units: string | bigint): string {

@@ -7,7 +7,7 @@ import { buttons } from "./dialogs";
 import {
   all, amount, card, Child, el, facts, fitted, note, placeholder, Row, state, stats, table, verdict, View, warning,
 } from "./dom";
-import { bytes, duration, group, quil, short, time } from "./format";
+import { bytes, duration, group, quil, short, time, unitsPerQuil } from "./format";
 import { bar } from "./widgets";
 
 interface Deal {
@@ -16,11 +16,16 @@ interface Deal {
   lastPeriod?: { frame: number; isProved: boolean; hasFailed: boolean; rentUnits: string; emissionUnits: string };
 }
 
+interface Earning {
+  kind: string; unit: string; quantity?: number; unitReward?: number; units: string; dailyUnits: string;
+  isEstimate: boolean;
+}
+
 interface Market {
   state: string; chainAddress: string; frame: number; problem?: string; slotMilliseconds: number; termFrames: number;
   offeredBytes: number; priceUnits: string; readPriceUnits: string; cores: number; fuelPriceUnits: string;
-  neededUnits: string; rentUnits: string; readUnits: string; workUnits: string; emissionUnits: string;
-  ticketUnits: string; feeUnits: string; claimedUnits: string; bondUnits: string; availableUnits: string;
+  neededUnits: string; earnedUnits: string; earnings: Earning[];
+  feeUnits: string; claimedUnits: string; bondUnits: string; availableUnits: string;
   bondUnlocksAt?: number; deals: Deal[]; noDeals?: { text: string }; payTo?: { chainAddress: string; report: string };
   tickets?: { state: string; tries: number; problem?: string };
 }
@@ -59,15 +64,30 @@ export function HolderEarnings(): View {
   return el("main", { class: "storage" },
     card("Earned, QUIL", "half", withMarket(holder, earned)),
     card("Balance, QUIL", "half", withMarket(holder, balance)),
+    card("By kind of work", "", table(["work", "quantity", "× QUIL each", "= QUIL", "QUIL a day"],
+      holder && (holder.market?.earnings ?? []).map(earningRow), "The holder has not read its chain yet.")),
     card("Newest payouts", "",
       table(["frame", "time", "for", "account", "QUIL"], rows, "Nothing was paid in the last 30 days.")));
 }
 
-function earned({ rentUnits, emissionUnits, readUnits, workUnits, ticketUnits, tickets, frame }: Market): Child {
-  const parts = { rent: rentUnits, emission: emissionUnits, reads: readUnits, jobs: workUnits, tickets: ticketUnits };
+/** Four significant digits, or a whole number. */
+function rounded(value: number): string {
+  return value >= 1000 ? group(Math.round(value)) : value.toLocaleString("en", { maximumSignificantDigits: 4 });
+}
+
+function earningRow({ kind, unit, quantity, unitReward, units, dailyUnits, isEstimate }: Earning): Row {
+  return [
+    kind, quantity === undefined ? "–" : `${isEstimate ? "~" : ""}${rounded(quantity)} ${unit}`,
+    unitReward === undefined ? "–" : rounded(unitReward / Number(unitsPerQuil)), amount(units),
+    rounded(Number(dailyUnits) / Number(unitsPerQuil)),
+  ];
+}
+
+function earned({ earnedUnits, earnings, tickets, frame }: Market): Child {
+  const daily = earnings.reduce((sum, one) => sum + Number(one.dailyUnits), 0) / Number(unitsPerQuil);
   return all(
-    fitted("div", { class: "huge money" }, quil(Object.values(parts).reduce((sum, one) => sum + BigInt(one), 0n))),
-    stats(Object.fromEntries(Object.entries(parts).map(([name, units]) => [name, quil(units)]))),
+    fitted("div", { class: "huge money" }, quil(earnedUnits)),
+    stats({ "a day, recently": rounded(daily) }),
     note(`Up to the final frame ${group(frame)}.`
       + (tickets ? ` Tickets: ${tickets.state}, after ${group(tickets.tries)} tries.` : "")),
     warning(tickets?.problem));

@@ -32,9 +32,14 @@ sealed class RegistryRules(
             return state;
         if (request is StorageOffer offer && validator.Status == ValidatorStatus.Active)
             return state.With(validator.WithBond(StakedBond(offer), Epoch));
+        // Otherwise a newcomer would need a customer, or a deal with itself.
+        if (request is Ticket && chain.Level >= ChainLevel.Defaults)
+            return state.With(validator.With(validator.Stake.WithProof(0, frame, profile.Market), Epoch));
         if (request is not ProveDeal proof || market.Offers.Find(signer) is not { } standing)
             return state;
-        var proved = market.DealOf(proof.Account, standing.Holder)!.Challenge!.Pay.ByteFrames;
+        // Invented bytes would win seats, and with them the emission of a fair launch.
+        var proved = market.Totals.CountsDeals
+            ? market.DealOf(proof.Account, standing.Holder)!.Challenge!.Pay.ByteFrames : 0;
         return state.With(validator.With(validator.Stake.WithProof(proved, frame, profile.Market), Epoch));
     }
 

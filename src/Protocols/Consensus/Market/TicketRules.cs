@@ -22,17 +22,24 @@ static class TicketRules
         if (market.Totals is not { Tickets: { } before } totals)
             return market;
         var units = LaunchShares.TicketUnitsIn(reward);
-        var pool = totals.IsOpen ? before.WithShare(units, terms) : before;
+        var share = totals.CountsDeals ? units : UInt128.Min(units, LaunchShares.TicketShare(reward.EmissionUnits));
+        var pool = totals.IsOpen ? before.WithShare(share, terms) : before;
         var burned = checked(totals.BurnedUnits + before.PotUnits + units - pool.PotUnits);
         return market with { Totals = totals with { Tickets = pool, BurnedUnits = burned } };
     }
 
-    /// <summary>Fixes the target in the state of a checkpoint. Those from before the market opened have none, so
-    /// nobody can work ahead.</summary>
-    public static MarketState Advance(MarketState market, ulong frame, ConsensusProfile profile)
-        => market.Totals is { IsOpen: true, Tickets: { } pool } totals && frame % (ulong)profile.CheckpointFrames == 0
-            ? market with { Totals = totals with { Tickets = pool.WithCheckpoint(frame, profile.Tickets) } }
-            : market;
+    /// <summary>Ages the founders' average, and fixes the target in the state of a checkpoint. Those from before the
+    /// market opened have none, so nobody can work ahead.</summary>
+    public static MarketState Advance(MarketState market, ulong frame, int level, ConsensusProfile profile)
+    {
+        if (market.Totals is not { Tickets: { } before } totals)
+            return market;
+        // Each frame pays by the average, so it ages here even if its leaders hold back the execution.
+        var pool = level >= ChainLevel.Defaults ? before.Aged(profile.Tickets) : before;
+        if (totals.IsOpen && frame % (ulong)profile.CheckpointFrames == 0)
+            pool = pool.WithCheckpoint(frame, profile.Tickets);
+        return pool == before ? market : market with { Totals = totals with { Tickets = pool } };
+    }
 
     /// <param name="chain">Gives the branch's checkpoints.</param>
     /// <param name="signer">The key in the puzzle.</param>
@@ -50,7 +57,9 @@ static class TicketRules
         if (!ticket.Wins(signer, target))
             return RequestResult.TicketAboveTarget;
         var escrow = market.EscrowOf(payee);
-        if (escrow.Tickets.Has(ticket))
+        // A key that was paid for it may have become an account's signer since.
+        if (escrow.Tickets.Has(ticket)
+            || (chain.Level >= ChainLevel.Defaults && market.EscrowOf(signer).Tickets.Has(ticket)))
             return RequestResult.NoChange;
         var paid = market.With(escrow with { Tickets = escrow.Tickets.With(ticket, pool.PayUnits(terms), frame) });
         return paid with { Totals = totals with { Tickets = pool.WithTicket(terms) } };

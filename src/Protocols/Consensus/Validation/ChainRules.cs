@@ -298,14 +298,16 @@ sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme?
             .Select(challenge => new MissedProof(
                 challenge.Prover.Address, challenge.Shard.Entry.ShardId, WorkMiss.NoProof)).ToArray();
         var mesh = Mesh.EpochOfChild(parent);
-        var paid = new FrameWork(
-            header.Prover, accepted, parent.State.WorldStateBytes,
-            ProverRing.RingsOf(parent.State.Ring.Active(Bytes32.Zero).Count))
+        var collected = parent.State.Market.Totals.Tickets?.CollectedUnits(Profile.Tickets);
+        // The founders of a fair launch must not set its emission by their number.
+        var rings = collected is null ? ProverRing.RingsOf(parent.State.Ring.Active(Bytes32.Zero).Count) : 1;
+        var paid = new FrameWork(header.Prover, accepted, parent.State.WorldStateBytes, rings)
         {
             Mesh = mesh.Medians,
             Shards = parent.State.Shards.Count,
             DealBytes = parent.State.Market.Totals.PaidBytes,
             Launch = parent.State.Market.Totals.Launch,
+            CollectedUnits = collected,
             Seats = parent.State.Validators.Committee.WorkOf(header.Prover),
             Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };

@@ -84,7 +84,7 @@ sealed class Execution
     /// </summary>
     void ApplyDue(FrameNode parent, MemberRules members)
     {
-        State = State.With(TicketRules.Advance(State.Market, _number, _profile));
+        State = State.With(TicketRules.Advance(State.Market, _number, State.Level, _profile));
         var seeds = SeedRules.After(parent, _profile);
         if (seeds != State.Validators.Seeds)
             State = State.With(State.Validators with { Seeds = seeds });

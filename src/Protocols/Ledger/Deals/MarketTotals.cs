@@ -35,6 +35,9 @@ sealed record MarketTotals : ICanonical<MarketTotals>
 
     public LaunchPhase Launch => Tickets is null ? LaunchPhase.None : IsOpen ? LaunchPhase.Open : LaunchPhase.Closed;
 
+    /// <summary>False in a fair launch from level 9 on, where deals change no emission, fee or power.</summary>
+    public bool CountsDeals => Tickets?.RecentUnits is null;
+
     public MarketTotals WithEmission(UInt128 units) => PaidBytes == 0
         ? this with { BurnedUnits = BurnedUnits + units }
         : this with { PoolUnits = PoolUnits + units, PoolIndex = unchecked(PoolIndex + ((units << 64) / PaidBytes)) };

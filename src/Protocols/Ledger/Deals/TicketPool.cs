@@ -11,6 +11,10 @@ sealed record TicketPool : ICanonical<TicketPool>
     /// <summary>As many as a chain's state has checkpoints.</summary>
     const int TargetsMax = 16;
 
+    /// <summary><see cref="RecentUnits"/> is encoded as the target of this checkpoint, which no chain reaches. Holders
+    /// and wallets that know only level 8 can therefore still verify the market.</summary>
+    const ulong RecentMark = ulong.MaxValue;
+
     /// <summary>What tickets can still collect.</summary>
     public UInt128 PotUnits { get; init; }
 
@@ -25,6 +29,13 @@ sealed record TicketPool : ICanonical<TicketPool>
 
     /// <summary>The targets of the newest checkpoints since the market opened, oldest first.</summary>
     public IReadOnlyList<(ulong Checkpoint, ulong Target)> Targets { get; init; } = [];
+
+    /// <summary>What tickets have collected, less what <see cref="Aged"/> has taken. Null below level 9.</summary>
+    public ulong? RecentUnits { get; init; }
+
+    /// <summary>The exponential moving average of what tickets collect in a frame. Over all frames, it adds up to at
+    /// most what they have collected.</summary>
+    public ulong? CollectedUnits(TicketTerms terms) => RecentUnits / terms.PotFrames;
 
     /// <summary>Null if no ticket of this checkpoint counts.</summary>
     public ulong? TargetOf(ulong checkpoint)
@@ -47,10 +58,19 @@ sealed record TicketPool : ICanonical<TicketPool>
         Paid = Paid + 1,
         PaidUnits = PaidUnits + PayUnits(terms),
         Surplus = Surplus + 1,
+        RecentUnits = checked(RecentUnits + (ulong)PayUnits(terms)),
     };
 
-    public TicketPool WithCheckpoint(ulong number, TicketTerms terms)
-        => this with { Targets = [.. Targets.Append((number, terms.TargetAt(Surplus))).TakeLast(TargetsMax)] };
+    /// <summary>After each frame from level 9 on.</summary>
+    public TicketPool Aged(TicketTerms terms) => RecentUnits is null
+        ? this with { RecentUnits = 0, Targets = [.. Targets.TakeLast(TargetsMax - 1)] }
+        : this with { RecentUnits = RecentUnits - CollectedUnits(terms) };
+
+    public TicketPool WithCheckpoint(ulong number, TicketTerms terms) => this with
+    {
+        Targets = [.. Targets.Append((number, terms.TargetAt(Surplus)))
+            .TakeLast(RecentUnits is null ? TargetsMax : TargetsMax - 1)],
+    };
 
     public void Write(CanonicalWriter writer)
     {
@@ -58,20 +78,26 @@ sealed record TicketPool : ICanonical<TicketPool>
         writer.U64(Paid);
         writer.U128(PaidUnits);
         writer.U64(Surplus);
-        writer.Count(Targets.Count);
-        foreach (var (checkpoint, target) in Targets)
+        var targets = RecentUnits is { } recent ? [.. Targets, (RecentMark, recent)] : Targets;
+        writer.Count(targets.Count);
+        foreach (var (checkpoint, target) in targets)
         {
             writer.U64(checkpoint);
             writer.U64(target);
         }
     }
 
-    public static TicketPool Read(ref CanonicalReader reader) => new()
+    public static TicketPool Read(ref CanonicalReader reader)
     {
-        PotUnits = reader.U128(),
-        Paid = reader.U64(),
-        PaidUnits = reader.U128(),
-        Surplus = reader.U64(),
-        Targets = reader.List(TargetsMax, 2 * 8, static (ref r) => (r.U64(), r.U64())),
-    };
+        var pool = new TicketPool
+        {
+            PotUnits = reader.U128(),
+            Paid = reader.U64(),
+            PaidUnits = reader.U128(),
+            Surplus = reader.U64(),
+            Targets = reader.List(TargetsMax, 2 * 8, static (ref r) => (r.U64(), r.U64())),
+        };
+        return pool.Targets is [.., (RecentMark, var recent)]
+            ? pool with { RecentUnits = recent, Targets = [.. pool.Targets.SkipLast(1)] } : pool;
+    }
 }

@@ -27,7 +27,8 @@ static class HolderViews
         };
     }
 
-    public static HolderMarketView Of(HolderAccounts accounts, HolderMarket market, string? problem)
+    public static HolderMarketView Of(
+        HolderAccounts accounts, HolderMarket market, string? problem, PayoutLog? payouts = null)
     {
         var (position, address) = (market.Position, ChainHashes.AddressOf(accounts.Options.Key));
         var escrow = position?.Escrow ?? new Escrow(address);
@@ -52,6 +53,9 @@ static class HolderViews
                 UInt128.Zero, static (sum, deal) => sum + deal.Core.Billing.UnredeemedUnits),
             EmissionUnits = escrow.EmissionEarned,
             TicketUnits = escrow.Tickets.Units,
+            Earnings = position is null ? [] : EarningRows.Of(position,
+                accounts.Deals.Select(static deal => deal.Record).OfType<ChainDeal>(), payouts ?? PayoutLog.Empty,
+                market.Profile),
             FeeUnits = escrow.FeesPaid,
             ClaimedUnits = escrow.Withdrawn,
             BondUnits = escrow.Bond,

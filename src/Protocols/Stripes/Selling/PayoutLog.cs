@@ -25,6 +25,9 @@ enum PayoutReason : byte
 /// <param name="IsEarlier">The sum of all that was paid before the log began.</param>
 sealed record Payout(PayoutReason Reason, UInt128 Units, ulong Frame, Instant Time, Bytes32 Account, bool IsEarlier);
 
+/// <summary>The sums of the proved periods that a holder has seen.</summary>
+readonly record struct ProvedStorage(UInt128 ByteFrames, UInt128 RentUnits, UInt128 EmissionUnits);
+
 /// <summary>A holder's newest payouts. The chain keeps only an escrow's lifetime totals, so each payout is the growth
 /// of one of them between two verified reads. The entries therefore add up to the totals, whatever the holder has
 /// missed. Immutable.</summary>
@@ -32,7 +35,10 @@ sealed record PayoutLog
 {
     public const int EntriesMax = 10_000, BytesMax = 2 << 20;
 
-    const byte Version = 1;
+    /// <summary>Rates are those of so many periods and the current one.</summary>
+    public const ulong RatePeriods = 7;
+
+    const byte Version = 2;
     const int Reasons = (int)PayoutReason.Tickets + 1;
 
     public static PayoutLog Empty { get; } = new();
@@ -41,6 +47,11 @@ sealed record PayoutLog
     public ImmutableList<Payout> Entries { get; private init; } = [];
 
     public ulong Dropped { get; private init; }
+
+    public ProvedStorage Storage { get; private init; }
+
+    /// <summary>The time of the first read of this chain; null if that is not known.</summary>
+    Instant? Since { get; init; }
 
     /// <summary>Null until the first read.</summary>
     ChainId? Chain { get; init; }
@@ -64,6 +75,8 @@ sealed record PayoutLog
     {
         var (head, isFirst) = (position.Head, Chain != position.Head.Chain);
         var log = isFirst ? new PayoutLog { Chain = head.Chain, Entries = Entries, Dropped = Dropped } : this;
+        if (log.Since is null)
+            log = log with { Since = isFirst ? head.Time : Entries.FirstOrDefault()?.Time ?? head.Time };
         if (position.Validator?.Pay.Units is { } total && total != log.Validated)
         {
             Enter(PayoutReason.Validating, total > log.Validated ? total - log.Validated : total);
@@ -78,11 +91,14 @@ sealed record PayoutLog
             if (deal.Challenge is not { IsAnswered: true } period
                 || period.Frame <= log.Periods.GetValueOrDefault(deal.Account))
                 continue;
-            Enter(PayoutReason.Rent, terms.Rent(period.Pay.ByteFrames, deal.Price), deal.Account);
+            var (rent, sums) = (terms.Rent(period.Pay.ByteFrames, deal.Price), log.Storage);
+            Enter(PayoutReason.Rent, rent, deal.Account);
             Enter(PayoutReason.Emission, period.Pay.EmissionUnits, deal.Account);
+            sums = new(sums.ByteFrames + period.Pay.ByteFrames, sums.RentUnits + rent,
+                sums.EmissionUnits + period.Pay.EmissionUnits);
             var ended = log.Periods.Where(one => one.Value + terms.TermFrames < head.Frame);
             var periods = log.Periods.RemoveRange(ended.Select(static one => one.Key));
-            log = log with { Periods = periods.SetItem(deal.Account, period.Frame) };
+            log = log with { Periods = periods.SetItem(deal.Account, period.Frame), Storage = sums };
         }
         // A holder reads all its deals several times in half a period. What is left then are arrears, or the pay of a
         // deal that has left the chain.
@@ -104,6 +120,20 @@ sealed record PayoutLog
         }
     }
 
+    /// <summary>By reason, the units that a day of the recent periods has paid; empty until time has passed.</summary>
+    public Dictionary<PayoutReason, double> DailyUnits(MarketHead head, MarketTerms terms)
+    {
+        // The span begins at a payout or at the first read, so that nothing in it was earned before.
+        var first = Entries.FindLast(one
+            => (one.Frame / terms.PeriodFrames) + RatePeriods < head.Frame / terms.PeriodFrames);
+        var (start, other) = (Since ?? head.Time, first ?? (Dropped > 0 ? Entries[0] : null));
+        if (other?.Time > start)
+            start = other.Time;
+        var days = (head.Time - start).TotalDays;
+        return days <= 0 ? [] : Entries.Where(one => one.Time > start)
+            .AggregateBy(static one => one.Reason, 0.0, (sum, one) => sum + ((double)one.Units / days)).ToDictionary();
+    }
+
     public PayoutsView ToView() => new([.. Entries.Select(static one => new PayoutView(one.Frame, one.Time,
         one.Reason.ToString().ToLowerInvariant(), one.Units, one.Account.IsZero ? null : one.Account, one.IsEarlier))],
         Dropped);
@@ -113,7 +143,7 @@ sealed record PayoutLog
     {
         var bytes = Fields.Join(writer =>
         {
-            writer.U8(Version);
+            writer.U8(Since is null ? (byte)1 : Version);
             writer.U32(Chain!.Value.Value);
             foreach (var units in Entered.Add(Validated))
                 writer.U128(units);
@@ -128,6 +158,12 @@ sealed record PayoutLog
             writer.Count(Entries.Count);
             foreach (var one in Entries)
                 Write(writer, one);
+            if (Since is not { } since)
+                return;
+            writer.I64(since.Ticks);
+            writer.U128(Storage.ByteFrames);
+            writer.U128(Storage.RentUnits);
+            writer.U128(Storage.EmissionUnits);
         });
         return [.. bytes, .. SHA256.HashData(bytes)];
     }
@@ -135,7 +171,7 @@ sealed record PayoutLog
     /// <returns>Null if the bytes are damaged, or of a later version.</returns>
     public static PayoutLog? Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes is not [Version, ..] || bytes.Length <= SHA256.HashSizeInBytes
+        if (bytes is not [1 or Version, ..] || bytes.Length <= SHA256.HashSizeInBytes
             || !bytes.EndsWith(SHA256.HashData(bytes[..^SHA256.HashSizeInBytes])))
             return null;
         var reader = new CanonicalReader(bytes[1..^SHA256.HashSizeInBytes]);
@@ -154,6 +190,8 @@ sealed record PayoutLog
             Entries = [.. reader.List(EntriesMax, Bytes32.Length, static (ref r)
                 => new Payout((PayoutReason)r.U8(), r.U128(), r.U64(), new Instant(r.I64()), r.B32(), r.Flag()))],
         };
+        if (bytes[0] == Version)
+            log = log with { Since = new(reader.I64()), Storage = new(reader.U128(), reader.U128(), reader.U128()) };
         return reader.Complete ? log : null;
     }
 
@@ -180,13 +218,13 @@ sealed record PayoutLog
             escrow.EmissionEarned, Entered[(int)PayoutReason.Emission] + Entered[(int)PayoutReason.Validating]),
     };
 
-    /// <summary>A validator is paid at every checkpoint, so it gets one entry in a period.</summary>
+    /// <summary>Validating and tickets can pay at every checkpoint, so each gets one entry in a period.</summary>
     PayoutLog With(Payout payout, MarketTerms terms)
     {
         var (reason, entries) = ((int)payout.Reason, Entries);
         var entered = Entered.SetItem(reason, Entered[reason] + payout.Units);
-        if (payout is { Reason: PayoutReason.Validating, IsEarlier: false }
-            && entries.FindLast(static one => one.Reason == PayoutReason.Validating) is { IsEarlier: false } last
+        if (payout is { Reason: PayoutReason.Validating or PayoutReason.Tickets, IsEarlier: false }
+            && entries.FindLast(one => (int)one.Reason == reason) is { IsEarlier: false } last
             && last.Frame / terms.PeriodFrames == payout.Frame / terms.PeriodFrames)
             (entries, payout) = (entries.Remove(last), payout with { Units = last.Units + payout.Units });
         return entries.Count < EntriesMax ? this with { Entered = entered, Entries = entries.Add(payout) }

@@ -48,7 +48,7 @@ static class SeatViews
         ValidatorStates.Connecting => "reading the market",
         ValidatorStates.Closed => "waiting until the market's members run `quil market open-consensus`",
         ValidatorStates.Registering => "registering its signing key and addresses",
-        ValidatorStates.Unproved => "it has no power until it has an offer and proves a deal",
+        ValidatorStates.Unproved => "it has no power until it has an offer, and proves a deal or wins a ticket",
         ValidatorStates.Candidate => "waiting to be drawn",
         ValidatorStates.Drawn => "it has won a seat",
         ValidatorStates.Seated => "it votes and leads",

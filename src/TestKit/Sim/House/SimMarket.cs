@@ -72,12 +72,8 @@ sealed class SimMarket
         await RepeatAsync(async () => await client.AccountAsync(member.PublicKey) is { Value.Head: { } head }
             && await client.SubmitAsync(
                 new MarketVote(BondPerTiB), head, member.PublicKey, request => request.Signed(member.Seed)) is null);
-        // The member of a fair launch earns next to nothing before its first checkpoints with an open market.
         if (File.Genesis.Profile.IsFairLaunch)
-        {
-            await RepeatAsync(async () => await client.AccountAsync(member.PublicKey)
-                is { Value.Head.Totals.Tickets.Targets.Count: > 1 });
-        }
+            await MineAsync(client);
         await RepeatAsync(() => TryOrderAsync(new ClaimOrder()));
     }
 
@@ -147,6 +143,18 @@ sealed class SimMarket
 
     MarketClient NewClient()
         => MarketClient.Via(Node.System!, Actors.Net, File.Genesis, () => [_network.IdentityOf(Node).PeerId], Checker);
+
+    /// <summary>The member of a fair launch earns next to nothing until a ticket is paid, and then a hundredth of it.
+    /// </summary>
+    async Task MineAsync(MarketClient client)
+    {
+        var miner = new SimMiner(_network, File.Genesis, _world.Stream("first-miner").Bytes(Bytes32.Length));
+        await RepeatAsync(async () => await client.AccountAsync(miner.Key) is { Value.Head: { } head }
+            && head.TicketRound(File.Genesis.Profile.Tickets) is { } round
+            && await client.SubmitAsync(miner.Sign(miner.Win(round), head.Frame + MarketHead.RequestFrames)) is null);
+        await RepeatAsync(async () => await client.AccountAsync(miner.Key) is { Value.Head.Totals.Tickets: { } pool }
+            && pool.RecentUnits < pool.PaidUnits / 4);
+    }
 
     async Task<bool> TryOrderAsync(WalletOrder order)
     {

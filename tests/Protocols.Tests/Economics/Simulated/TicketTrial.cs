@@ -21,6 +21,9 @@ sealed record Miner(double Cores, int Keys = 1)
     public double Leads { get; init; }
 
     public ulong FromFrame { get; init; }
+
+    /// <summary>The founders include none of its tickets.</summary>
+    public bool IsLeftOut { get; init; }
 }
 
 /// <summary>What a trial has paid, in parts of the tickets' share of all its frames.</summary>
@@ -29,6 +32,11 @@ sealed record Miner(double Cores, int Keys = 1)
 /// <param name="FullFrames">Frames after which tickets had to wait.</param>
 sealed record TicketOutcome(double[] Incomes, double[] PerKey, int FullFrames)
 {
+    /// <summary>The totals at the start, and after each whole day.</summary>
+    public required IReadOnlyList<(UInt128 Founders, UInt128 Miners)> Days { get; init; }
+
+    public double FoundersShare => (double)Days[^1].Founders / (double)(Days[^1].Founders + Days[^1].Miners);
+
     public double Collected => Incomes.Sum();
 
     public double ShareOf(int miner) => Incomes[miner] / Collected;
@@ -38,6 +46,8 @@ sealed record TicketOutcome(double[] Incomes, double[] PerKey, int FullFrames)
 /// stands for the VDF's output, and a try is 64 times as long and as likely to win, which saves hashes.</summary>
 sealed class TicketTrial
 {
+    public const int DayFrames = 8_640;
+
     /// <summary>Miners know only final checkpoints.</summary>
     const ulong FinalityFrames = 16;
 
@@ -75,22 +85,29 @@ sealed class TicketTrial
 
     TicketOutcome Run(int frames)
     {
-        var reward = new ScoreUnitReward(Profile.SlotMilliseconds, Profile.EmissionDifficulty)
-            .Reward(new FrameWork(default, [], 0, 1) { Launch = LaunchPhase.Open });
-        var full = 0;
+        var policy = new ScoreUnitReward(Profile.SlotMilliseconds, Profile.EmissionDifficulty);
+        var work = new FrameWork(default, [], 0, 1) { Launch = LaunchPhase.Open };
+        var (reward, founders, full) = (FrameReward.None, UInt128.Zero, 0);
+        List<(UInt128, UInt128)> days = [default];
+        _market = TicketRules.Advance(_market, 1, ChainLevel.Highest, Profile);
         for (_frame = 1; _frame <= (ulong)frames; _frame++)
         {
             Mine();
+            reward = policy.Reward(work with { CollectedUnits = Pool.CollectedUnits(Profile.Tickets) });
+            founders += reward.EmissionUnits - LaunchShares.TicketUnitsIn(reward);
             _market = TicketRules.Credit(_market, reward, Profile.Tickets);
             full += Lead() ? 1 : 0;
-            _market = TicketRules.Advance(_market, _frame, Profile);
+            _market = TicketRules.Advance(_market, _frame, ChainLevel.Highest, Profile);
             if (_frame % (ulong)Profile.CheckpointFrames == 0)
                 _chain = _chain.WithCheckpoints(new Checkpoint(_frame, NewHash()));
+            if (_frame % DayFrames == 0)
+                days.Add((founders, Pool.PaidUnits));
         }
-        var share = (double)LaunchShares.TicketUnitsIn(reward) * frames;
+        var share = (double)LaunchShares.TicketShare(reward.EmissionUnits) * frames;
         var incomes = Array.ConvertAll(_keys, keys => keys.Sum(key => (double)_market.EscrowOf(key).Balance) / share);
         var paidKeys = Array.ConvertAll(_keys, keys => keys.Count(key => _market.EscrowOf(key).Tickets.Count > 0));
-        return new(incomes, Array.ConvertAll(paidKeys, keys => incomes.Sum() * keys / paidKeys.Sum()), full);
+        return new(incomes, Array.ConvertAll(paidKeys, keys => incomes.Sum() * keys / paidKeys.Sum()), full)
+        { Days = days };
     }
 
     void Mine()
@@ -121,7 +138,7 @@ sealed class TicketTrial
     /// <returns>Whether the frame had no room for a ticket.</returns>
     bool Lead()
     {
-        _waiting.RemoveAll(one => one.LastFrame < _frame);
+        _waiting.RemoveAll(one => one.LastFrame < _frame || one.Miner.IsLeftOut);
         var draw = _random.NextDouble();
         var leader = _miners.FirstOrDefault(miner => (draw -= miner.Leads) < 0);
         var offered = _waiting.Where(one => (leader is null ? one.Miner.Leads == 0 : ReferenceEquals(one.Miner, leader))
