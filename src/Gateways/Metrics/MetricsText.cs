@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace QuilActors.Gateways.Metrics;
@@ -12,6 +13,7 @@ sealed class MetricsText : IDisposable
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
     public const int SeriesMax = 1024;
     const string Other = "_other";
+    const int UsualLabelChars = 256;
 
     static readonly double[] _buckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
@@ -32,11 +34,11 @@ sealed class MetricsText : IDisposable
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (isOurs(instrument.Meter))
-                listener.EnableMeasurementEvents(instrument);
+                listener.EnableMeasurementEvents(instrument, FamilyOf(instrument));
         };
-        _listener.SetMeasurementEventCallback<long>((i, value, tags, _) => Record(i, value, tags));
-        _listener.SetMeasurementEventCallback<int>((i, value, tags, _) => Record(i, value, tags));
-        _listener.SetMeasurementEventCallback<double>((i, value, tags, _) => Record(i, value, tags));
+        _listener.SetMeasurementEventCallback<long>((_, value, tags, family) => Record(family, value, tags));
+        _listener.SetMeasurementEventCallback<int>((_, value, tags, family) => Record(family, value, tags));
+        _listener.SetMeasurementEventCallback<double>((_, value, tags, family) => Record(family, value, tags));
         _listener.Start();
     }
 
@@ -57,7 +59,7 @@ sealed class MetricsText : IDisposable
         lock (_lock)
         {
             _histograms.Add((name, help, () => read()?.Index().GroupBy(
-                one => Labels([new(label, one.Item.Value)], other: one.Index >= SeriesMax),
+                one => Labels([new(label, one.Index < SeriesMax ? one.Item.Value : Other)]),
                 static one => one.Item.Counts, static (labels, all) => (labels, all.Aggregate(BucketCounts.Add)))));
         }
     }
@@ -78,7 +80,7 @@ sealed class MetricsText : IDisposable
         var text = new StringBuilder(4096);
         lock (_lock)
         {
-            foreach (var (name, family) in _families)
+            foreach (var (name, family) in _families.Where(static one => one.Value.IsUsed))
             {
                 family.Forget(before: _round);
                 family.Write(name, text);
@@ -98,29 +100,45 @@ sealed class MetricsText : IDisposable
         return text.ToString();
     }
 
-    void Record(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    Family FamilyOf(Instrument instrument)
     {
-        var labels = Labels(tags, other: false);
         var type = TypeOf(instrument);
+        var name = NameOf(instrument, type);
+        var isAbsolute = instrument is not (Counter<long> or Counter<double> or Counter<int>
+            or UpDownCounter<long> or UpDownCounter<int>);
         lock (_lock)
         {
-            var name = NameOf(instrument, type);
-            if (!_families.TryGetValue(name, out var family))
-                _families.Add(name, family = new Family(type, instrument.Description ?? "", instrument.IsObservable));
-            if (!family.Series.TryGetValue(labels, out var series))
-            {
-                if (family.Series.Count >= SeriesMax)
-                {
-                    _overflow++;
-                    labels = Labels(tags, other: true);
-                }
-                if (!family.Series.TryGetValue(labels, out series))
-                    family.Series.Add(labels, series = new Series());
-            }
-            series.Add(type, value, instrument is not Counter<long> and not Counter<double> and not Counter<int>
-                and not UpDownCounter<long> and not UpDownCounter<int>);
+            _families.TryAdd(name, new Family(type, instrument.Description ?? "", instrument.IsObservable, isAbsolute));
+            return _families[name];
+        }
+    }
+
+    /// <summary>Each request passes here, so a known series allocates nothing.</summary>
+    void Record(object? state, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        var family = (Family)state!;
+        var labels = new DefaultInterpolatedStringHandler(0, 0, null, stackalloc char[UsualLabelChars]);
+        AppendLabels(ref labels, tags);
+        lock (_lock)
+        {
+            if (!family.Series.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(labels.Text, out var series))
+                series = AddSeries(family, tags);
+            family.Add(series, value);
             series.Round = _round;
         }
+        labels.Clear();
+    }
+
+    Series AddSeries(Family family, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        if (family.Series.Count >= SeriesMax)
+        {
+            _overflow++;
+            tags = Array.ConvertAll(tags.ToArray(), static tag => new KeyValuePair<string, object?>(tag.Key, Other));
+        }
+        var labels = Labels(tags);
+        family.Series.TryAdd(labels, new Series());
+        return family.Series[labels];
     }
 
     internal static string NameOf(Instrument instrument, string type)
@@ -138,25 +156,43 @@ sealed class MetricsText : IDisposable
             : "gauge";
     }
 
-    static string Labels(ReadOnlySpan<KeyValuePair<string, object?>> tags, bool other)
+    static string Labels(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        var text = new StringBuilder();
+        var text = new DefaultInterpolatedStringHandler(0, 0);
+        AppendLabels(ref text, tags);
+        return text.ToStringAndClear();
+    }
+
+    static void AppendLabels(
+        ref DefaultInterpolatedStringHandler text, scoped ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
         foreach (var (name, value) in tags)
         {
-            if (text.Length > 0)
-                text.Append(',');
-            text.Append(name).Append("=\"").Append(other ? Other : Escape(value?.ToString() ?? "")).Append('"');
+            text.AppendLiteral(text.Text.IsEmpty ? "" : ",");
+            text.AppendLiteral(name);
+            text.AppendLiteral("=\"");
+            text.AppendLiteral(Escape(value?.ToString() ?? ""));
+            text.AppendLiteral("\"");
         }
-        return text.ToString();
     }
 
     static string Escape(string value)
         => value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
             .Replace("\n", "\\n", StringComparison.Ordinal);
 
-    sealed class Family(string type, string help, bool isObservable)
+    /// <param name="isAbsolute">Whether a measurement replaces the value, rather than adding to it.</param>
+    sealed class Family(string type, string help, bool isObservable, bool isAbsolute)
     {
-        public SortedDictionary<string, Series> Series { get; } = new(StringComparer.Ordinal);
+        public Dictionary<string, Series> Series { get; } = new(StringComparer.Ordinal);
+
+        /// <summary>Whether it has ever had a measurement.</summary>
+        public bool IsUsed { get; private set; }
+
+        public void Add(Series series, double value)
+        {
+            IsUsed = true;
+            series.Add(type, value, isAbsolute);
+        }
 
         /// <summary>Drops the series that an observable instrument no longer reports.</summary>
         public void Forget(long before)
@@ -170,7 +206,7 @@ sealed class MetricsText : IDisposable
         public void Write(string name, StringBuilder text)
         {
             Head(text, name, type, help);
-            foreach (var (labels, series) in Series)
+            foreach (var (labels, series) in Series.OrderBy(static one => one.Key, StringComparer.Ordinal))
             {
                 if (type == "histogram")
                     Buckets(text, name, labels, new BucketCounts(_buckets, series.Counts, series.Value));
@@ -193,8 +229,8 @@ sealed class MetricsText : IDisposable
         {
             if (type == "histogram")
             {
-                var bucket = Array.FindIndex(_buckets, limit => value <= limit);
-                Counts[bucket < 0 ? _buckets.Length : bucket]++;
+                var bucket = Array.BinarySearch(_buckets, value);
+                Counts[bucket < 0 ? ~bucket : bucket]++;
                 Value += value;
             }
             else

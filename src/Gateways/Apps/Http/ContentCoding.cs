@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.IO.Compression;
 using Microsoft.Net.Http.Headers;
 
@@ -9,6 +10,11 @@ static class ContentCoding
     public const int FastLevel = 2;
 
     const string Brotli = "br", Gzip = "gzip";
+
+    static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> CompressibleFormats = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase, "json", "xml", "javascript", "x-javascript", "ecmascript", "x-ndjson", "yaml",
+        "x-yaml", "toml", "x-sh", "wasm", "ttf", "x-font-ttf", "otf", "x-icon", "vnd.microsoft.icon",
+        "vnd.apple.mpegurl").GetAlternateLookup<ReadOnlySpan<char>>();
 
     public static bool AppliesTo(SiteFile file) => file.Size > 0 && IsCompressible(file.ContentType)
         && !file.Headers.Any(static header => header.Name == "content-encoding" || (header.Name == "cache-control"
@@ -47,8 +53,10 @@ static class ContentCoding
     /// <summary>The parts of a media type, as in text, html.</summary>
     public static string[] PartsOf(string type) => type.Split(';')[0].Trim().ToLowerInvariant().Split('/', '+');
 
-    public static bool IsCompressible(string type) => PartsOf(type)
-        is ["text", ..] or [.., "json" or "xml" or "javascript" or "x-javascript" or "ecmascript" or "x-ndjson"
-            or "yaml" or "x-yaml" or "toml" or "x-sh" or "wasm" or "ttf" or "x-font-ttf" or "otf" or "x-icon"
-            or "vnd.microsoft.icon" or "vnd.apple.mpegurl"];
+    public static bool IsCompressible(string type)
+    {
+        var media = type.AsSpan(0, type.IndexOf(';') is >= 0 and var end ? end : type.Length).Trim();
+        return media.StartsWith("text/", StringComparison.OrdinalIgnoreCase)
+            || CompressibleFormats.Contains(media[(media.LastIndexOfAny('/', '+') + 1)..]);
+    }
 }

@@ -78,7 +78,8 @@ sealed class SiteServer(ISiteFiles files)
     {
         if (app.Manifest.Http.IsUncompressed == true || !ContentCoding.AppliesTo(file))
             return null;
-        http.Response.Headers.AppendCommaSeparatedValues("Vary", "Accept-Encoding");
+        var headers = http.Response.Headers;
+        headers.Vary = headers.Vary.Count == 0 ? "Accept-Encoding" : $"{headers.Vary},Accept-Encoding";
         return ContentCoding.Choose(http.Request.Headers);
     }
 
