@@ -2,6 +2,7 @@
 """Compares `pgbench -S` through a link with the same through a published port, in turns. Both enter at a member that
 does not run the database. It needs an idle machine, and what links.py needs."""
 import argparse
+import functools
 import json
 import os
 import re
@@ -54,6 +55,23 @@ def primary_of(network: Network) -> str:
     return next((one["node"] for one in items if one["name"] == "stack.1" and one["state"] == "ready"), "")
 
 
+def separate(network: Network) -> str:
+    """Returns the listening member. If it runs the database too, it is killed, so that both move."""
+    for _ in range(6):
+        entry = wait_for("the published port", lambda: entry_of(network))
+        if wait_for("the database", lambda: primary_of(network)) != entry:
+            return entry
+        network.kill(entry)
+        wait_for("the failover", functools.partial(has_left, network, entry))
+        network.restart(entry)
+        wait_for(entry, functools.partial(network.is_ready, entry))
+    sys.exit("FAILED: the port has always moved with the database")
+
+
+def has_left(network: Network, node: str) -> bool:
+    return primary_of(network) not in ("", node)
+
+
 def rate_in(output: str) -> float:
     rates = re.findall(r"tps = (\S+)", output)
     require(rates, output)
@@ -82,13 +100,9 @@ def main() -> None:
     with (tempfile.TemporaryDirectory(prefix="quil-links-") as work, registry(store, REGISTRY_PORT),
           running(f"quil.apps.tcp-ports=[{PORT}]", app=()) as network):
         deploy(network, Path(work, "db"), f'tcp {{ {PORT} = "postgres:5432" }}', "--with", "postgres")
+        entry = separate(network)
         deploy(network, Path(work, "client"), "process.instances = 3")
         network.quil("app", "link", "add", "client", "db", "--service", "postgres")
-        entry = wait_for("the published port", lambda: entry_of(network))
-        if primary_of(network) == entry:
-            network.quil("server", "drain", entry)
-            network.quil("server", "resume", entry)
-        wait_for("the database on another member", lambda: primary_of(network) not in ("", entry))
         network.quil("app", "restart", "client")
         linked = urlsplit(run_in_client(entry, "printenv DATABASE_URL").strip())
         url = linked._replace(netloc=f"{linked.username}:{linked.password}@127.0.0.1:{PORT}").geturl()

@@ -13,20 +13,6 @@ static class PostgresCommand
 
     const string Psql = """exec psql "$@" """, Dump = """exec pg_dump --format=custom "$@" """;
 
-    /// <summary>It tells the formats apart by their first bytes, which it keeps as octal numbers.</summary>
-    const string Load = """
-        first=$(dd bs=1 count=5 2>/dev/null | od -An -vto1)
-        input() { for byte in $first; do printf "\\$byte"; done; cat; }
-        case $(echo $first) in
-          '') echo 'the input is empty' >&2; exit 2 ;;
-          '037 213'*) echo 'the input is compressed; pipe it through gunzip' >&2; exit 2 ;;
-          '120 107 104 115 120')
-            input | pg_restore --single-transaction --clean --if-exists --no-owner --no-acl -d "$PGDATABASE" ;;
-          *) input | psql -Xq --single-transaction -v ON_ERROR_STOP=1 -f - >/dev/null ;;
-        esac || exit
-        psql -Xq -c ANALYZE || true
-        """;
-
     public static Command Build(CliContext context) => Verb.Group("postgres", "Use and maintain an app's PostgreSQL",
         Show(context), PsqlVerb(context), DumpVerb(context), LoadVerb(context), Password(context), Upgrade(context));
 
@@ -85,7 +71,8 @@ static class PostgresCommand
             using var admin = context.Admin(parsed);
             var server = await FindAsync(admin, parsed.GetValue(app)!, parsed.GetValue(service), cancel);
             var before = await admin.CallAsync(app.Route(parsed, AppVolumeRoutes.Get), cancel);
-            var exit = await new RunVerb(context, admin, server.App).RunAsync(RequestFor(server, Load, []), cancel);
+            var exit = await new RunVerb(context, admin, server.App)
+                .RunAsync(RequestFor(server, PostgresLoad.Script, []), cancel);
             if (exit == ExitCode.Ok)
             {
                 context.Say(parsed, "loaded; to undo it, and all later writes, run: "

@@ -76,6 +76,6 @@ sealed class Diagnostics
     {
         var lines = Sorted(_refusals).Select(static one => $"{one.At}: {one.Text}").ToList();
         return new(ExitCode.Usage, "Settings", lines is [var only] ? only
-            : $"the stack has {lines.Count} problems:\n{string.Join('\n', lines.Take(ShownMax))}");
+            : $"there are {lines.Count} problems:\n{string.Join('\n', lines.Take(ShownMax))}");
     }
 }

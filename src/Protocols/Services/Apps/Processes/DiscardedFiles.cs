@@ -15,7 +15,12 @@ static class DiscardedFiles
         ".dotnet",
     ];
 
-    static readonly string[] TemporaryFiles = ["*.tmp", "*.pid", "*.lock", "*.log", "*.log.?", "*.pyc", "*.cache"];
+    /// <summary>The second line has what shells, pagers and editors leave behind after a console.</summary>
+    static readonly string[] TemporaryFiles =
+    [
+        "*.tmp", "*.pid", "*.lock", "*.log", "*.log.?", "*.pyc", "*.cache",
+        ".*_history", ".lesshst", ".viminfo", ".wget-hsts",
+    ];
 
     /// <param name="path">In the sandbox.</param>
     public static bool IsTemporary(string path, bool isFolder)

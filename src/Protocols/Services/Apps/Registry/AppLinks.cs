@@ -108,7 +108,10 @@ static class AppLinks
     {
         yield return $"'{app.Name}' reaches it as {link.HostName()}:{string.Join(", ", link.Ports)}";
         if (!process.IsCompose && LinkRules.NamesOf(link) is [var name, ..])
-            yield return $"`quil app restart {app.Name}`, or its next deploy, gives it the variable {name}";
+        {
+            yield return $"`quil app restart {app.Name}`, or its next deploy, gives it the variable {name}"
+                + (link.HasExports ? ", and the service's usual variables unless another sets them" : "");
+        }
         if (app.Pool is { } pool)
             yield return $"the hosts of the pool {pool} can use this link";
     }
