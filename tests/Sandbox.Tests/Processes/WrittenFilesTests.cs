@@ -7,7 +7,8 @@ public sealed class WrittenFilesTests
 {
     const string Script = """
         mkdir -p web/uploads/2026 lib/__pycache__ .cache /data/repos
-        for file in web/uploads/2026/a lib/__pycache__/b .cache/c app.pid /data/app.db /data/repos/HEAD notes.db
+        for file in web/uploads/2026/a lib/__pycache__/b .cache/c app.pid /data/app.db /data/repos/HEAD notes.db \
+          .psql_history
         do echo x > $file; done
         chmod +x lib/code; rm web/index; ln -s /usr lib/link; echo ready; exec sleep 600
         """;
