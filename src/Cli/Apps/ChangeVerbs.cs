@@ -75,7 +75,7 @@ static class ChangeVerbs
                 var deletesData = purges || parsed.GetValue(withData);
                 var question = $"This deletes {parsed.GetValue(app)} with all its data and their history. " + (purges
                     ? "Nothing that it or an earlier app of this name had can be brought back. Continue?"
-                    : "Its code and secrets cannot be brought back. Continue?");
+                    : "Its code, secrets, domains and scale cannot be brought back. Continue?");
                 if (deletesData && context.IsInteractive && !parsed.GetValue(yes)
                     && !await context.AgreesAsync(question, cancel))
                     throw new CliException(ExitCode.Failed, "Declined", "nothing was deleted");
@@ -100,7 +100,8 @@ static class ChangeVerbs
                 print.One(data, AppDatabaseJson.Default.AppDatabaseView,
                     ("app", data.App), ("size", Units.Bytes(data.Bytes)), ("changed", print.Time(data.Changed)));
                 context.Say(parsed, "the data is back; to use it, run "
-                    + $"`quil app deploy --name {data.App} --adopt-data` with the app's earlier flags");
+                    + $"`quil app deploy --name {data.App} --adopt-data` with the app's earlier flags, such as --with "
+                    + "and --public, and set its secrets, domains and scale again");
             }, app, other);
     }
 }
