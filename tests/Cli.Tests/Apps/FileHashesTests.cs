@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using QuilActors.Cli.Apps;
 using QuilActors.Cli.Shell;
 using QuilActors.Protocols.Wire;
 

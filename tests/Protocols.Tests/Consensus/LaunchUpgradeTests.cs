@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Ledger.Deals;
 
 namespace QuilActors.Protocols.Tests.Consensus;
 
