@@ -7,6 +7,7 @@ It needs root, nftables, and the program of Debian's miniupnpd-nftables in the P
 `apt-get download miniupnpd-nftables`, and `dpkg -x`. ../databases/network.py lists the environment variables."""
 import argparse
 import itertools
+import re
 import shutil
 import signal
 import subprocess
@@ -244,6 +245,8 @@ def deal(work: Path) -> None:
     wait_for("the new offer", lambda: f"/{address}/" in market.attempt("sleep 5; quil market offers -o json")[1])
     wait_for("the customer's new address of the holder",
              lambda: f"/{address}/" in customer.attempt("sleep 5; quil storage status -o json")[1])
+    wait_for("the customer's call at that address",
+             lambda: re.search(r"(?m)^r-\w+ +healthy", customer.attempt("sleep 5; quil storage status")[1]))
     customer.run("quil storage check")
     home.stop_holder()
     require(router.mappings() == 0, "the mapping was not removed")
