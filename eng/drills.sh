@@ -85,6 +85,7 @@ each_drill() { # a function that takes a name, its subjects and a command
   "$1" hosts hosts,servers eng/servers/hosts.py "${stacks[@]}" --faults "$(size 3 20)"
   "$1" stacks-links compose,hosts eng/stacks/links.py "${stacks[@]}" --deploys "$(size 3 20)" \
     --secrets "$(size 1 5)" --kills "$(size 1 5)"
+  "$1" link-speed compose eng/stacks/link_speed.py "${stacks[@]}"
   "$1" stacks-docker compose eng/stacks/docker.sh "${stacks[@]}"
   "$1" stacks-comparison compose eng/stacks/docker.sh compare
   "$1" stacks-move compose,volumes eng/stacks/docker.sh move "${stacks[@]}"

@@ -97,8 +97,7 @@ sealed class SimVolumeFile(SimVolumes all, SimVolumeFolder folder, SimNode node,
     {
         if (path == ServiceSpecs.PasswordFile)
         {
-            using var text = new StreamReader(content!, leaveOpen: true);
-            Content.Append(PasswordPrefix + await text.ReadToEndAsync());
+            Content.Append(PasswordPrefix + TextFile.Read(content!));
             return;
         }
         Content.Resize(0);
